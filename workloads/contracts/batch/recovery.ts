@@ -20,7 +20,8 @@ export async function recover(controls: RecoveryControls, { promises, service }:
   const next = (): Invocation => ({ action: 'submit', key: newKey(), input: null });
   const hasResumed = (): boolean => delivered().some(({ phase }) => phase === 'final');
   await completeNewWork(controls, service, { next, refusedFor: promises.redeliversWithin ?? 0 });
-  if (!(await within(patienceOf(promises), hasResumed)))
+  const isDelivered = await within(patienceOf(promises), hasResumed);
+  if (!isDelivered)
     await completeNewWork(controls, service, {
       next,
       isServed: hasResumed,

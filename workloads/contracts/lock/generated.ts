@@ -162,7 +162,8 @@ function playerOf(locks: Locks, key: string, room: Room, patience: Nanos, canChe
     open++;
     room.left--;
     const request = cancelAfterMs === undefined ? ask(key, node) : askAndCancel(key, node, cancelAfterMs);
-    if ((await Promise.race([request, sleep(patience)])) === undefined) {
+    const timelyAnswer = await Promise.race([request, sleep(patience)]);
+    if (timelyAnswer === undefined) {
       overdue++;
       await Promise.all([releaseAll(), request]);
       overdue--;

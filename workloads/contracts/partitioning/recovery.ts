@@ -51,7 +51,12 @@ async function finishMove({ soFar, hook }: RecoveryControls): Promise<'done' | '
   const { action, key, input = null, node } = last.options;
   const calls = callsOf(soFar(), String(action));
   const again = { action: String(action), key: String(key ?? ''), input, node: String(node) };
-  const hasEnded = calls.slice(-1).every(hasSucceeded) || (await hook(again)).type === 'ok';
+  const lastCall = calls.at(-1);
+  let hasEnded = lastCall === undefined || hasSucceeded(lastCall);
+  if (!hasEnded) {
+    const repeated = await hook(again);
+    hasEnded = repeated.type === 'ok';
+  }
   if (hasEnded) return action === 'copy' ? 'unfinished' : 'done';
   return calls.some(hasSucceeded) ? 'unfinished' : 'never worked';
 }

@@ -58,7 +58,9 @@ export function requestsTo(history: History, { target, route }: Dependency, sinc
   const first = countWhile(events, ({ at }) => at < since);
   const exchanges =
     first === 0 ? allExchangesOf(history, events.length) : stubExchangesOf({ events: events.slice(first) });
-  return exchanges.filter((one) => hostsNamed(target, [one.host]).length > 0 && one.route === (route ?? one.route));
+  return exchanges.filter(
+    (one) => hostsNamed(target, [one.host]).length > 0 && (route === undefined || one.route === route),
+  );
 }
 
 /** How many of the requests, which are in order of arrival, came before that time. */
@@ -72,7 +74,8 @@ export const requestsDuring = (requests: readonly StubExchange[], operation: Ope
 function met({ faults }: History, { startedAt, failure: recorded }: StubExchange, failure: string): boolean {
   if (recorded !== undefined) return recorded === failure;
   return faults.some(
-    ({ from, until = startedAt, options }) => options.failure === failure && from <= startedAt && startedAt <= until,
+    ({ from, until, options }) =>
+      options.failure === failure && from <= startedAt && (until === undefined || startedAt <= until),
   );
 }
 
@@ -100,8 +103,11 @@ export async function tryThrough(
   delay: Nanos = 0,
 ): Promise<Operation> {
   const operation = await tryOut(controls, invocationOf);
-  if (await controls.within(seconds(5) + delay, () => requestsTo(controls.soFar(), which, operation.calledAt)[0]))
-    return operation;
+  const request = await controls.within(
+    seconds(5) + delay,
+    () => requestsTo(controls.soFar(), which, operation.calledAt)[0],
+  );
+  if (request !== undefined) return operation;
   throw new Refusal(
     `The operation \`${operation.action}\` succeeded without a request to \`${nameOf(which)}\`.`,
     'Check that the service calls this host, on port 80, 443 or the `port` of the stub.',

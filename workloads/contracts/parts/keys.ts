@@ -41,7 +41,8 @@ export async function requireKey(
   { action, key }: Operation,
   delay: Nanos = 0,
 ): Promise<void> {
-  if (await within(seconds(5) + delay, () => withKey(requestsTo(soFar(), which), key)[0])) return;
+  const request = await within(seconds(5) + delay, () => withKey(requestsTo(soFar(), which), key)[0]);
+  if (request !== undefined) return;
   throw new Refusal(
     `The operation \`${action}\` succeeded, but no request to \`${nameOf(which)}\` had its key \`${key}\`.`,
     'Send `key` in a field that the service passes on to this host, in the path, the query or an uncompressed body.',

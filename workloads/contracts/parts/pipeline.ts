@@ -136,8 +136,10 @@ export async function mustResume(
 ): Promise<void> {
   const { within, now, soFar, giveUp } = controls;
   const from = now();
-  if (await within(limit, completes)) return;
-  if (await within(noiseOf(soFar(), { from, to: now() }), completes)) return;
+  const isInTime = await within(limit, completes);
+  if (isInTime) return;
+  const isWithinNoise = await within(noiseOf(soFar(), { from, to: now() }), completes);
+  if (isWithinNoise) return;
   const stopped = whyStopped(soFar());
   if (stopped !== undefined) giveUp(stopped);
   controls.failRecovery({ work, nodes, waited: now() - from });

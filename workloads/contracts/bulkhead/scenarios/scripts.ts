@@ -128,7 +128,8 @@ const canceledCalls = scenario<Promises>({
     const halfWaitMs = Math.floor(maxWait / 2 / milliseconds(1));
     const cancelTimesMs = [0, 1, Math.min(cancelAfterMs.waiter, halfWaitMs)];
     await Promise.all(cancelTimesMs.map((afterMs) => meet([], afterMs)));
-    if (requestsOf(await Promise.all(holders)).length === 0) giveUp('`callAndCancel` did not reach the dependency');
+    const canceled = await Promise.all(holders);
+    if (requestsOf(canceled).length === 0) giveUp('`callAndCancel` did not reach the dependency');
     await fill(caller, given, () => pause(milliseconds(100)));
     return 'the pool was filled again after calls had been canceled in it and in front of it';
   },

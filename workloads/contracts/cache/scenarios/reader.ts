@@ -55,7 +55,8 @@ export async function openReader(
         isAnswered = true;
       });
       await within(seconds(5), () => isAnswered || isHeld());
-      if (await within(agingPause, isHeld)) return () => fault.heal().then(() => reads);
+      const wasHeld = await within(agingPause, isHeld);
+      if (wasHeld) return () => fault.heal().then(() => reads);
     } while (now() < fault.since + lifetime + grace);
     await fault.heal();
     return undefined;

@@ -123,7 +123,8 @@ export const keyRewritten = scenario({
       await within(Math.max(lifetime, promises.invalidatesWithin ?? 0) + seconds(2), async () => {
         values = (await readAll(key)).map(valueRead);
         await sleep(pause);
-        return values.every((value) => value === input) && ++freshRounds === 2;
+        if (values.every((value) => value === input)) freshRounds++;
+        return freshRounds === 2;
       });
       if (values.includes(undefined)) giveUp(`reads of ${key} failed after it was written`);
     };

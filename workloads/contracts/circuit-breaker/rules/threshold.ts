@@ -29,7 +29,8 @@ export function mostFailures(
 
 /** A breaker around the retries sees fewer failures than there were requests, so this holds for either order. */
 export function mayOpen(promises: Promises, results: readonly Result[]): boolean {
-  const { window, failureRate = window === undefined ? 1 : 0 } = promises;
+  const { window, failureRate } = promises;
+  const successesToForget = window === undefined ? 1 : window.calls;
   return results.some((first, start) => {
     if (!first.mayHaveFailed) return false;
     let [failed, served] = [0, 0];
@@ -37,8 +38,10 @@ export function mayOpen(promises: Promises, results: readonly Result[]): boolean
       const { from, mayHaveFailed } = results[position] as Result;
       if (window?.time !== undefined && from - first.to > windowsRemembered.atMost * window.time) break;
       if (mayHaveFailed) failed++;
-      else if (window === undefined || ++served === window.calls) break;
-      if (failed >= fewestFailures(promises) && failed / (failed + served) >= failureRate) return true;
+      else served++;
+      if (served === successesToForget) break;
+      const reachesRate = failureRate === undefined || failed / (failed + served) >= failureRate;
+      if (failed >= fewestFailures(promises) && reachesRate) return true;
     }
     return false;
   });

@@ -58,7 +58,8 @@ const lateResults = scenario<Promises>({
       await pause(milliseconds(50));
       await trip(caller, promises);
       await slow;
-      if (wasRejected(await call())) await pause(untilHalfOpen(promises));
+      const next = await call();
+      if (wasRejected(next)) await pause(untilHalfOpen(promises));
       await hold((promises.trials ?? 1) + 2, 1, () => pause(milliseconds(80)));
       await recover();
     }
@@ -75,8 +76,10 @@ const canceledTrials = scenario<Promises>({
   async steps(caller, { promises }) {
     await halfOpen(caller, promises);
     let admitted = 0;
-    for (let sent = 0; sent <= (promises.trials ?? usualTrials); sent++)
-      if ((await caller.meet([failures.timeout], 150)).requests.length > 0) admitted++;
+    for (let sent = 0; sent <= (promises.trials ?? usualTrials); sent++) {
+      const trial = await caller.meet([failures.timeout], 150);
+      if (trial.requests.length > 0) admitted++;
+    }
     if (admitted === 0) caller.giveUp('`callAndCancel` did not reach the dependency');
     await caller.recover();
     return `the circuit closed again after ${admitted} of its trials were canceled`;

@@ -142,7 +142,8 @@ const lateSuccess = scenario<Promises>({
     const { returnedAt, requests } = await slow;
     if (returnedAt < openedAt || !requests.slice(0, 1).some(wasServed))
       giveUp("the slow call timed out before the circuit opened: raise the service's timeout");
-    if ((await call()).returnedAt - openedAt > promises.resetTimeout / 2)
+    const next = await call();
+    if (next.returnedAt - openedAt > promises.resetTimeout / 2)
       giveUp('the slow call ended too late: test with a longer `resetTimeout`');
     await pause(untilHalfOpen(promises));
     await reach(caller, 1);
@@ -225,8 +226,10 @@ const failedSince = ({ soFar }: Caller, { dependency }: Promises, since: Nanos):
   requestsTo(soFar(), dependency, since).filter((request) => !wasServed(request)).length;
 
 async function reach({ call, giveUp }: Caller, count: number): Promise<void> {
-  for (let sent = 0; sent < count; sent++)
-    if ((await call()).requests.length === 0) giveUp('a call did not reach the dependency, perhaps after slow calls');
+  for (let sent = 0; sent < count; sent++) {
+    const { requests } = await call();
+    if (requests.length === 0) giveUp('a call did not reach the dependency, perhaps after slow calls');
+  }
 }
 
 /** Fails one request fewer than may open the circuit, and calls until one is served. */

@@ -124,7 +124,11 @@ export function groupOf(controls: StepControls, given: Given<Promises>, action: 
     async whileWriting(node, fault) {
       let left = maxBurst;
       const writer = async (): Promise<void> => {
-        while (left-- > 0 && isOk(await group.write(node)));
+        while (left > 0) {
+          left--;
+          const write = await group.write(node);
+          if (!isOk(write)) return;
+        }
       };
       void Promise.all([writer(), writer()]);
       await group.write(node);

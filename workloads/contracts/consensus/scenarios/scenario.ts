@@ -74,7 +74,8 @@ export async function awaitLoad(group: Group, action: string): Promise<void> {
   await untilWorks(group, 'read');
   const hasData = (): boolean =>
     soFar().operations.some(({ completion: { type, output } }) => type === 'ok' && [output ?? []].flat().length > 0);
-  if (await within(patience, hasData)) return;
+  const wasRead = await within(patience, hasData);
+  if (wasRead) return;
   throw new Refusal(
     `The operation \`${action === 'write' ? 'read' : 'list'}\` never returned anything that \`${action}\` had stored.`,
     'Check its path, and the field that it takes from the answer. `get` returns null for a 404.',

@@ -74,7 +74,8 @@ export async function recover(controls: RecoveryControls, given: Given<Promises>
       if (hasPublished) fresh.push(await mustServe(() => ({ action: 'publish', key, input: bus.newId(), node })));
     }
     await bus.catchUp();
-    return fresh.length === 0 || bus.within(seconds(1), () => bus.handlesAny(fresh));
+    if (fresh.length === 0) return true;
+    return bus.within(seconds(1), () => bus.handlesAny(fresh));
   });
 }
 
@@ -130,10 +131,12 @@ function busOf(controls: StepControls, given: Given<Promises>) {
     await until(Math.max(patience, recoveryTime(service)), 'no new event got through', async () => {
       requireRunning(controls, clientNodes);
       fresh.push(...(await publishToAll()));
-      return (!mayLose && fresh.some(isOk)) || within(seconds(1), () => handlesAny(fresh));
+      if (!mayLose && fresh.some(isOk)) return true;
+      return within(seconds(1), () => handlesAny(fresh));
     });
     await catchUp();
-    if (!(await handlesAny(fresh))) giveUp('every new event became a dead letter');
+    const isHandled = await handlesAny(fresh);
+    if (!isHandled) giveUp('every new event became a dead letter');
   }
   return {
     ...controls,

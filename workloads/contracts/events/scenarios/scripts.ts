@@ -118,7 +118,8 @@ const replayInterrupted = scenario({
     const calls: Promise<Completion>[] = [];
     const held = await hold(bus, 'hang', middle, () => calls.push(replay(bus)));
     await held.interrupt();
-    if ((await calls[0])?.type !== 'ok') await replayOrGiveUp(bus);
+    const outcome = await calls[0];
+    if (outcome?.type !== 'ok') await replayOrGiveUp(bus);
     await bus.drain();
     return `${held.from} was killed while it replayed ${held.id}`;
   },

@@ -42,11 +42,11 @@ export async function openCoordinator(controls: StepControls, given: Given<Promi
   /** Waits out open breakers and cached results, so that each fault meets a healthy service. */
   async function recover(): Promise<void> {
     for (const key of queryKeys) {
-      await until(
-        seconds(30),
-        'with healthy workers, no result was complete',
-        async () => isComplete(await send(queryOf(key))) || sleep(milliseconds(200)).then(() => false),
-      );
+      await until(seconds(30), 'with healthy workers, no result was complete', async () => {
+        const query = await send(queryOf(key));
+        if (isComplete(query)) return true;
+        return sleep(milliseconds(200)).then(() => false);
+      });
     }
     await sleep(cachedFor(given));
   }
@@ -65,7 +65,8 @@ export async function openCoordinator(controls: StepControls, given: Given<Promi
     const asked = new Set<string>();
     for (const worker of reached(workers, 0)) {
       for (const options of failures) {
-        if (await askWithout([worker], options)) asked.add(nameOf(worker));
+        const results = await askWithout([worker], options);
+        if (results !== undefined) asked.add(nameOf(worker));
         const healedAt = now();
         await recover();
         // Results may be complete while this worker is still ejected, and the next fault would then make two.

@@ -127,7 +127,9 @@ function tableOf(
     },
     /** Waits until the whole index agrees with the table. Call it after each step, because the next write may repair an entry. */
     async compare(): Promise<void> {
-      for (const startedAt = now(); !(await agrees()); await sleep(milliseconds(100) + (now() - startedAt) / 4)) {
+      for (const startedAt = now(); ; await sleep(milliseconds(100) + (now() - startedAt) / 4)) {
+        const hasAgreed = await agrees();
+        if (hasAgreed) return;
         if (now() - startedAt < lagOf(promises)) continue;
         const isLate = now() - startedAt > recoveryTime(service) + lagOf(promises) + lateWrites;
         if (isLate || model(given).some((checker) => checker.check(soFar()).valid === 'invalid'))

@@ -99,7 +99,8 @@ const takeovers = scenario({
     const keys = [(await take()).key, (await take()).key];
     for (const end = now() + takeover.within / 4; keys.length < takeover.locks && now() < end; ) {
       const key = newKey();
-      if (!isGrant(await ask(key))) break;
+      const answer = await ask(key);
+      if (!isGrant(answer)) break;
       keys.push(key);
     }
     await sleep(timeToExpire(promises));
@@ -111,7 +112,8 @@ const takeovers = scenario({
       if (now() >= end) break;
       const gap = random.pick(takeover.gaps);
       const rivals = Array.from({ length: takeover.rivals }, (_, turn) => sleep(turn * gap).then(() => visit(key)));
-      if ((await Promise.all(rivals)).some(isGrant)) races++;
+      const answers = await Promise.all(rivals);
+      if (answers.some(isGrant)) races++;
     }
     if (races === 0) giveUp('none of the owners who asked at once got the lock');
     return `${takeover.rivals} owners raced for each of ${races} expired locks`;

@@ -44,7 +44,8 @@ async function keepRenewing(locks: Locks, pace: number, ending: 'releases' | 'va
     let count = 0;
     for (; now() + pace * lease < end; count++) {
       await sleep(pace * lease);
-      if (!isOk(await use('renew', holder))) break;
+      const renewal = await use('renew', holder);
+      if (!isOk(renewal)) break;
     }
     if (ending === 'releases') await use('release', holder);
     else await sleep(timeToExpire(promises) + 2 * transitMargin);

@@ -77,7 +77,9 @@ const tornWrite = scenario({
     for (let cuts = 0; needsAnother(cuts); cuts++) {
       await log.fill(10);
       await log.interrupt(nemesis);
-      if (!log.promises.repairsTornWrites && (await refuses(log))) {
+      if (log.promises.repairsTornWrites) continue;
+      const hasRefused = await refuses(log);
+      if (hasRefused) {
         return 'the log refused to go on after a power cut during appends (`repairsTornWrites`: not promised)';
       }
     }
@@ -153,11 +155,8 @@ async function refuses({ append, soFar, sleep, now, giveUp, cluster }: Log): Pro
     const { completion } = await append();
     if (completion.type === 'ok') return false;
     if (now() < deadline) continue;
-    return (
-      cluster.nodes.some(isDown) ||
-      !hasErrorKind(completion, 'timeout') ||
-      giveUp('the log neither answered nor exited after its restart')
-    );
+    if (cluster.nodes.some(isDown) || !hasErrorKind(completion, 'timeout')) return true;
+    return giveUp('the log neither answered nor exited after its restart');
   }
   return true;
 }

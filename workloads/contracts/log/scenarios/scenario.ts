@@ -98,7 +98,10 @@ function logOf(controls: StepControls, { promises, has }: Pick<Given<Promises>, 
   async function fill(count: number): Promise<void> {
     let left = count;
     const produce = async (): Promise<void> => {
-      while (left-- > 0) await insist('`append`', append);
+      while (left > 0) {
+        left--;
+        await insist('`append`', append);
+      }
     };
     await Promise.all(Array.from({ length: producers }, produce));
   }

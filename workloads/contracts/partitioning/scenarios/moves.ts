@@ -153,11 +153,15 @@ async function moveUnderLoad(
       random.chance(0.5) ? random.pick(mover.moving()) : shards.someKey(),
     );
     const isDone = await perform(shards, move, course.call);
-    if (isDone && !(await takesWrites(shards, mover.moving()))) hasResumed = false;
+    if (isDone) {
+      const isWritable = await takesWrites(shards, mover.moving());
+      if (!isWritable) hasResumed = false;
+    }
     await stop();
     if (!isDone) break;
     await mover.confirm();
-    if (counts.push(mover.moving().length) === 1) await shards.ownersOf(sample);
+    counts.push(mover.moving().length);
+    if (counts.length === 1) await shards.ownersOf(sample);
     // The way back could restore what this move has left behind.
     await shards.sleep(promises.maxStaleness);
     await inBatches(shards.keys(), (one) => shards.ask('read', one));

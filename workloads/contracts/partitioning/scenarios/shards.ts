@@ -111,7 +111,11 @@ function shardsOf(controls: StepControls, given: Given<Promises>): Shards {
         if (busy.has(key)) return;
         busy.add(key);
         if (shards.keys().includes(key)) await send({ action: 'read', key, input: null, node });
-        while (!isOk(await shards.change(node, key)) && !isStopped()) await sleep(retryInterval);
+        let change = await shards.change(node, key);
+        while (!isOk(change) && !isStopped()) {
+          await sleep(retryInterval);
+          change = await shards.change(node, key);
+        }
         busy.delete(key);
       });
       const scan = () => send({ action: 'scan', input: null, node: random.pick(routers) });

@@ -65,9 +65,11 @@ async function open(shards: Shards, source: NodeId, target: NodeId, count: numbe
   const accountOn = (owner: NodeId): Promise<string> =>
     shards.until(seconds(60), `no account could be opened on ${owner}`, async () => {
       const key = shards.newKey();
-      if ((await shards.ask('owner', key)) !== owner) return false;
+      const actualOwner = await shards.ask('owner', key);
+      if (actualOwner !== owner) return false;
       // A write with an unknown outcome could reset the account later, so it is not repeated.
-      return (await shards.send({ action: 'write', key, input: openingBalance })).completion.type === 'ok' && key;
+      const opening = await shards.send({ action: 'write', key, input: openingBalance });
+      return opening.completion.type === 'ok' && key;
     });
   const pairs = await inBatches(Array.from({ length: count }), () =>
     Promise.all([accountOn(source), accountOn(target)]),

@@ -27,7 +27,8 @@ export async function completeNewWork(
   const invocation = (): Invocation => ({ node: clientNodes[0] as NodeId, ...next() });
   const isDone = (operation: Operation): boolean =>
     isServed(operation) || (!shedsLoad && isRateLimited(operation.completion));
-  if (isDone(await send(invocation()))) return;
+  const first = await send(invocation());
+  if (isDone(first)) return;
   const breaker = breakerOf(service);
   await sleep(refusedFor + (breaker === undefined ? 0 : untilHalfOpen(breaker)));
   await mustServe(invocation, isDone, lacks);

@@ -191,7 +191,11 @@ function callerOf(controls: StepControls, { dependency, breaker, newKey, passesK
     const needed = Math.max(successes, breaker === undefined ? 0 : successesToClose(breaker));
     const hasRecovered = await within(recoveryTime, async () => {
       let inRow = 0;
-      while (inRow < needed && wentThrough(await call())) inRow++;
+      while (inRow < needed) {
+        const latest = await call();
+        if (!wentThrough(latest)) break;
+        inRow++;
+      }
       if (inRow < needed) await sleep(milliseconds(100) + 1.25 * reset);
       return inRow === needed;
     });
@@ -227,8 +231,8 @@ function callerOf(controls: StepControls, { dependency, breaker, newKey, passesK
     },
     tryToRecover,
     async recover(successes) {
-      if (!(await tryToRecover(successes)))
-        giveUp(`the calls did not go through again within ${formatDuration(recoveryTime)}`);
+      const hasRecovered = await tryToRecover(successes);
+      if (!hasRecovered) giveUp(`the calls did not go through again within ${formatDuration(recoveryTime)}`);
     },
   };
 }

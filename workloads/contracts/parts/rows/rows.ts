@@ -68,7 +68,8 @@ export function rowsOf(controls: StepControls, canDelete: boolean, patience: Nan
       const { key = '', input } = await tryOut(controls, () => writeOf(node, rows.newKey()));
       const expect = async (value: unknown, action: string): Promise<void> => {
         const read = () => tryOut(controls, () => ({ action: 'read', key, input: null, node }));
-        if (await within(lag + seconds(2), async () => (await read()).completion.output === value)) return;
+        const wasRead = await within(lag + seconds(2), async () => (await read()).completion.output === value);
+        if (wasRead) return;
         throw new Refusal(
           `The operation \`read\` did not return ${value} after \`${action}\`, even without faults.`,
           'Check that both use `key`, and that `read` returns null for a missing one.',
@@ -92,11 +93,12 @@ export function rowsOf(controls: StepControls, canDelete: boolean, patience: Nan
       }
     },
     async repeatHook(invocation) {
-      for (let attempt = 1; ; await sleep(seconds(attempt++))) {
+      for (let attempt = 1; ; attempt++) {
         const outcome = await controls.hook(invocation);
         if (outcome.type === 'ok') return;
         if (attempt === hookAttempts)
           giveUp(`the hook \`${invocation.action}\` did not succeed in ${attempt} calls (${outcome.error})`);
+        await sleep(seconds(attempt));
       }
     },
     every(interval, most, work) {

@@ -71,8 +71,9 @@ const oneCheckFails = scenario({
       const { calls, wasRepeated } = await afterOneFailure(pool, failure);
       if (wasRepeated) failure = 'error';
       if (callsAt(busiest, 0).some(({ index }) => calls.some((call) => call.index === index))) {
+        survived++;
         // A proxy that never forgets a failure survives one fewer.
-        if (++survived === fall) return `${busiest} got a call between a failed check and the next one, ${fall} times`;
+        if (survived === fall) return `${busiest} got a call between a failed check and the next one, ${fall} times`;
         continue;
       }
       // A few calls may miss it by chance.

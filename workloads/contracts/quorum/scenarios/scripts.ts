@@ -222,7 +222,8 @@ async function onQuorum(
   const [bare = [], enough = []] = [quorum, largest(store.promises)].map((size) => nodes.slice(0, store.sizeFor(size)));
   if (bare.length < enough.length) {
     await store.reach(bare);
-    if ((await store.attempt(requests)).every(isOk)) return listOf(bare);
+    const answers = await store.attempt(requests);
+    if (answers.every(isOk)) return listOf(bare);
   }
   await store.reach(enough);
   await store.serve(requests);

@@ -214,7 +214,8 @@ async function tryAll(store: Store): Promise<void> {
       (await attempt(nodes.map((node) => ({ action, key, node })))).some(
         (one) => isOk(one) && [one.completion.output ?? []].flat().length > 0,
       );
-    if (await within(seconds(15), hasData)) continue;
+    const wasRead = await within(seconds(15), hasData);
+    if (wasRead) continue;
     throw new Refusal(
       `The operation \`${action}\` never returned what \`${update}\` had stored.`,
       'Check its path, and the field that it takes from the answer. `get` returns null for a 404.',

@@ -100,7 +100,8 @@ export async function prepareLimiter(controls: StepControls, given: Given<Promis
   const limiter = limiterOf(controls, given);
   const refillTime = controls.skipsIdleTime ? limiter.recovery : Math.min(limiter.recovery, 3 * longestPeriod);
   // A new bucket may start empty.
-  if ((await limiter.volley('first', 1)).some(isRejected)) await controls.sleep(refillTime);
+  const first = await limiter.volley('first', 1);
+  if (first.some(isRejected)) await controls.sleep(refillTime);
   if (!controls.soFar().operations.some(isAdmitted)) {
     await tryOut(controls, () => ({ action: 'request', key: 'first', input: null }));
   }

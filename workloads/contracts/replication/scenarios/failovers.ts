@@ -155,7 +155,8 @@ async function untilWritable(set: ReplicaSet, successor: NodeId, since: Nanos): 
 export const writeAtPrimary = (set: ReplicaSet): Promise<NodeId> =>
   set.until(set.patience, 'no primary acknowledged a write', async () => {
     const primary = await set.primary();
-    return (await set.change(set.entryOf(primary))).completion.type === 'ok' && primary;
+    const write = await set.change(set.entryOf(primary));
+    return write.completion.type === 'ok' && primary;
   });
 
 /** An operator keeps clients away from a former primary until it has rejoined. One that rejoins by itself gets writes at once. */

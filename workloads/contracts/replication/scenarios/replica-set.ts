@@ -105,15 +105,22 @@ async function whileWritingElsewhere(set: ReplicaSet, run: () => Promise<string>
   let sent = 0;
   const write = (node: NodeId) => ({ action: 'writeElsewhere', key: keys.get(node) ?? '', input: ++sent, node });
   for (const node of set.gateways) await tryOut(set, () => write(node));
-  const isServing = async (node: NodeId): Promise<boolean> =>
-    set.isReserved(node) || (await set.send(write(node))).completion.type === 'ok';
+  async function isServing(node: NodeId): Promise<boolean> {
+    if (set.isReserved(node)) return true;
+    const { completion } = await set.send(write(node));
+    return completion.type === 'ok';
+  }
   const running = run();
   const stops = set.gateways.map((node) => set.every(retryInterval, 1, () => isServing(node)));
   const proof = await running.finally(() => Promise.all(stops.map((stop) => stop())));
   // An outage may have begun with the failover, so it is followed to its end or past the limit.
   const longest = 2 * (set.promises.othersServeWithin ?? 0) + seconds(2);
   const untilServing = (node: NodeId) =>
-    set.within(longest, async () => (await isServing(node)) || set.sleep(retryInterval).then(() => false));
+    set.within(longest, async () => {
+      const hasServed = await isServing(node);
+      if (hasServed) return true;
+      return set.sleep(retryInterval).then(() => false);
+    });
   await Promise.all(set.gateways.map(untilServing));
   const { length } = successesOf(set.soFar(), 'writeElsewhere');
   return `${proof}; another shard acknowledged ${length} of ${counted(sent, 'write')}`;

@@ -46,7 +46,8 @@ export function createEmitter(controls: StepControls, { visibleWithin }: Promise
         await sleep(visibleWithin + margin);
         await sleep(noiseOf(soFar(), { from, to: now() }));
         await readSamples();
-        if (await isFine()) return;
+        const isDone = await isFine();
+        if (isDone) return;
       }
     },
   };

@@ -194,8 +194,9 @@ function createOffer(controls: StepControls, given: Given<Promises>, goal: Goal)
     const produce = async (): Promise<void> => {
       for (const draft of queue) {
         const { completion } = await send(eventOf(draft));
-        if (completion.type !== 'ok' && ++failures > 0.02 * drafts.length)
-          giveUp(`more than 2% of the events failed (${completion.error})`);
+        if (completion.type === 'ok') continue;
+        failures++;
+        if (failures > 0.02 * drafts.length) giveUp(`more than 2% of the events failed (${completion.error})`);
       }
     };
     await Promise.all(Array.from({ length: clients }, produce));

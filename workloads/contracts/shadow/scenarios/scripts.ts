@@ -104,7 +104,8 @@ const productionFalters = scenario({
   shows: ['share', 'exactCopies'],
   async steps({ promises: { production, share }, call, copy, copyWhile, vary, giveUp }) {
     if (isSmall(share)) await callInBulk(call, share, () => false);
-    if ((await copy(vary(100, 150, 200) * share)) === 0) giveUp('no call was copied');
+    const healthy = await copy(vary(100, 150, 200) * share);
+    if (healthy === 0) giveUp('no call was copied');
     const slow = await copyWhile(production, { latencyMs: vary(100, 125, 150) }, 10);
     if (slow === 0) giveUp('no call was copied while production was slow');
     const failed = await copyWhile(production, {}, 5);

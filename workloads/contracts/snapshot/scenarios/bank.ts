@@ -99,7 +99,11 @@ function bankOf(controls: StepControls, given: Given<Promises>) {
   async function fill(count: number): Promise<void> {
     let left = count;
     await together(async () => {
-      while (left-- > 0) if (!isOk(await transfer())) await succeed(newTransfer());
+      while (left > 0) {
+        left--;
+        const sent = await transfer();
+        if (!isOk(sent)) await succeed(newTransfer());
+      }
     });
   }
   /** Sends transfers until the work is done. A client stops at an unknown outcome, because each one weakens the check. */
@@ -107,8 +111,12 @@ function bankOf(controls: StepControls, given: Given<Promises>) {
     const startedAt = now();
     let isDone = false;
     const load = together(async () => {
-      // Slowing down keeps the history small if the work takes long.
-      while (!isDone && (await transfer()).completion.type !== 'info') await sleep((now() - startedAt) / 20);
+      while (!isDone) {
+        const { completion } = await transfer();
+        if (completion.type === 'info') return;
+        // Slowing down keeps the history small if the work takes long.
+        await sleep((now() - startedAt) / 20);
+      }
     });
     const result = await sleep(milliseconds(random.int(2, 10))).then(work);
     isDone = true;

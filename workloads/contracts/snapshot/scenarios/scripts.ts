@@ -138,7 +138,10 @@ const diskFills = scenario({
     } = bank;
     await bank.save();
     const full = await inject('disk-full', { target: 'all' });
-    for (let sent = 0; sent < 25 && isOk(await bank.transfer()); ) sent++;
+    for (let sent = 0; sent < 25; sent++) {
+      const transfer = await bank.transfer();
+      if (!isOk(transfer)) break;
+    }
     const outcome = bank.has('snapshot') ? await hook({ action: 'snapshot', input: null, node }) : undefined;
     await bank.sleep(bank.interval);
     const kill = await inject('kill', { target: 'all' });
