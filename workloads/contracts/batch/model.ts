@@ -24,6 +24,7 @@ import { never, overlapsAny } from '../parts/intervals.ts';
 import { keysOf } from '../parts/keys.ts';
 import { limit, noiseOf } from '../parts/limits.ts';
 import { heldUnderOverload } from '../parts/overload.ts';
+import { itemAt } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
 import {
   batchesOf,
@@ -176,7 +177,7 @@ const keepsOrder = (promises: Promises): Checker =>
           if (newest === undefined || item.index > newest.index) newest = item;
           if (!isOk(item) || !precedes(item, newest)) continue;
           const seen = `${item.key} was acknowledged before ${newest.key} was submitted, but was sent after it`;
-          return { ...shownBy([item, newest]), to: item.batches[0]?.startedAt ?? 0, value: 1, seen };
+          return { ...shownBy([item, newest]), to: itemAt(item.batches, 0).startedAt, value: 1, seen };
         }
         return { ...shownBy([]), value: 0, seen: `${arrivals.length} items were sent in order` };
       }),

@@ -28,7 +28,7 @@ import { sparesOthers } from '../parts/guarded/isolation.ts';
 import { breakerOf, hasAny, successesToClose } from '../parts/guarded/scenario.ts';
 import { indicesOf } from '../parts/history.ts';
 import { limit } from '../parts/limits.ts';
-import { countWhile, maxOf, runningMax } from '../parts/sorted.ts';
+import { countWhile, itemAt, maxOf, runningMax } from '../parts/sorted.ts';
 import { durationText } from '../parts/unpromised.ts';
 import type { Promises } from './options.ts';
 import { admissionRules } from './rules/admission.ts';
@@ -127,7 +127,7 @@ const returnsPermits = ({ dependency, concurrency }: Promises, breaker: ReturnTy
         if (admitted >= concurrency) return [{ at: to, breach: undefined }];
         // The calls for a large pool may have been on their way, so only rejections prove a leak.
         if (concurrency > largestTimedPool && requests.length >= concurrency) return [];
-        const isEarlier = ({ index }: GuardedCall): boolean => index < (operations[0] ?? 0);
+        const isEarlier = ({ index }: GuardedCall): boolean => index < itemAt(operations, 0);
         const earlier = countWhile(all, isEarlier);
         const idleSince = lastEnd(isEarlier);
         const slack = slackOf(history, from, to);
@@ -143,7 +143,7 @@ const returnsPermits = ({ dependency, concurrency }: Promises, breaker: ReturnTy
         const seen = `the idle pool admitted ${admitted} of ${calls.length} calls at once, and earlier ${concurrency}`;
         const breach = `Leaked permits: ${seen} (\`concurrency\`: promised ${concurrency}).`;
         // One of the calls since the previous burst has kept its permit.
-        const suspects = all.slice(positionAt(all, bursts[position - 1]?.to ?? 0), earlier);
+        const suspects = all.slice(positionAt(all, itemAt(bursts, position - 1).to), earlier);
         return [{ at: to, operations: [...indicesOf(suspects), ...operations], breach }];
       });
     },

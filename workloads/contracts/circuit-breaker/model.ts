@@ -20,6 +20,7 @@ import { effectRules, withoutFallback } from '../parts/guarded/effects.ts';
 import { sparesOthers } from '../parts/guarded/isolation.ts';
 import { indicesOf } from '../parts/history.ts';
 import { limit, type Measurement, transitMargin } from '../parts/limits.ts';
+import { itemAt } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
 import { opens, opensAtRate, staysClosed, streaksOf } from './rules/opening.ts';
 import { citedUpTo, earliestTrial, mayHaveWaited, roundsOf } from './rules/rounds.ts';
@@ -54,7 +55,7 @@ const staysOpen = (promises: Promises): Checker =>
         const [, trial] = admitted[order + 1] ?? [];
         const hasOpened = outcome === 'failed' && !mayRamp && rounds[position + 1]?.outcome === 'rejected';
         if (!hasOpened || trial === undefined) return [];
-        const at = trial.requests[0]?.startedAt ?? trial.to;
+        const at = itemAt(trial.requests, 0).startedAt;
         if (at - from >= earliestTrial * promises.resetTimeout) return [{ at, breach: undefined }];
         const seen = `the circuit was open for at most ${formatDuration(at - from)}`;
         const breach = `Early trial: ${seen} (\`resetTimeout\`: promised ${formatDuration(promises.resetTimeout)}).`;
@@ -101,7 +102,7 @@ const halfOpens = (promises: Promises): Checker =>
         }
         hasFailures = false;
         if (opener === undefined || mayRamp) return [];
-        const from = rounds[opener]?.to ?? to;
+        const from = itemAt(rounds, opener).to;
         const seen = `a call was rejected ${formatDuration(to - from)} after the last one that could have opened the circuit`;
         return { from, to, value: to - from, seen, operations: [...citedUpTo(rounds, opener), ...indicesOf(calls)] };
       });
@@ -147,7 +148,9 @@ const herdsOf = (history: History, promises: Promises): (Measurement & { readonl
     const held = requests.slice(0, countBefore(requests, to));
     const lastArrival = held.at(-1)?.startedAt ?? from;
     // A retry is not another call.
-    const open = calls.filter((call) => call.returnedAt >= lastArrival && (call.requests[0]?.startedAt ?? to) < to);
+    const open = calls.filter(
+      ({ returnedAt, requests: [first] }) => returnedAt >= lastArrival && first !== undefined && first.startedAt < to,
+    );
     const value = Math.min(held.length, open.length);
     const seen = `the half-open circuit admitted ${value} of ${calls.length} calls at once`;
     const isLimited = calls.filter((call) => call.returnedAt > from && call.calledAt < to - slack).length > value;

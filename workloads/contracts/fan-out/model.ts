@@ -21,8 +21,10 @@ import { limit, noiseOf, transitMargin } from '../parts/limits.ts';
 import type { Promises } from './options.ts';
 import { dispatchRules } from './rules/dispatch.ts';
 
-export const model = ({ promises }: Given<Promises>): readonly Checker[] =>
-  [sameResults, keepsDeadline, toleratesOneWorker, keepsOrder, ...dispatchRules].map((rule) => rule(promises));
+export const model = ({ promises }: Given<Promises>): readonly Checker[] => [
+  ...[sameResults, keepsDeadline, toleratesOneWorker, keepsOrder].map((rule) => rule(promises)),
+  ...dispatchRules(promises),
+];
 
 const maxResultText = 150;
 /** With fewer results without faults, a field that always varies would be blamed on a fault. */

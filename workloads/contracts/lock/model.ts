@@ -56,10 +56,10 @@ const oneHolder = (promises: Promises): Checker => ({
 });
 
 /** A design may break a deadlock by taking a lock from a holder who waits for another. */
-const revocable = (hold: Hold): Hold => ({
-  ...hold,
-  until: Math.min(hold.until, hold.nextRequest?.calledAt ?? hold.until),
-});
+function revocable(hold: Hold): Hold {
+  if (hold.nextRequest === undefined) return hold;
+  return { ...hold, until: Math.min(hold.until, hold.nextRequest.calledAt) };
+}
 
 /** It is enough to compare each hold with the earlier one that lasts longest. */
 function overlapsIn(ofLock: readonly Hold[]): (readonly [Hold, Hold])[] {

@@ -36,7 +36,8 @@ export function requireNeeds<Promises extends Readonly<Record<string, unknown>>>
   needs: Readonly<Record<string, readonly Need<Promises>[]>>,
 ): void {
   for (const [name, all] of Object.entries(needs)) {
-    const isGiven = given.has(name) || (given.promises[name] ?? false) !== false;
+    const value = given.promises[name];
+    const isGiven = given.has(name) || (value !== undefined && value !== false);
     const unmet = all.find(({ isMet }) => !isMet(given));
     if (isGiven && unmet)
       throw mistake(`\`${name}\` of \`${mechanism}\` needs ${unmet.text}.`, `Add that, or remove \`${name}\`.`);

@@ -62,7 +62,8 @@ function needsOperator(history: History, { promises }: Given<Promises>): boolean
   const calls = ['promote', 'rejoin', 'switchover']
     .flatMap((hook) => callsOf(history, hook))
     .sort((a, b) => a.from - b.from);
-  if (!calls.slice(-1).every(hasSucceeded)) return true;
+  const lastCall = calls.at(-1);
+  if (lastCall !== undefined && !hasSucceeded(lastCall)) return true;
   const hasCall = (action: string, since: Nanos, node?: NodeId): boolean =>
     calls.some(
       (call) =>

@@ -27,7 +27,7 @@ import {
 import { reportsFailures, withoutFallback } from '../parts/guarded/effects.ts';
 import { indicesOf } from '../parts/history.ts';
 import { limit } from '../parts/limits.ts';
-import { maxOf } from '../parts/sorted.ts';
+import { itemAt, maxOf } from '../parts/sorted.ts';
 import { durationText } from '../parts/unpromised.ts';
 import { type Promises, retriedKinds } from './options.ts';
 import { failedWith, isPrompt, type Retry, retriesOf } from './rules/attempts.ts';
@@ -109,7 +109,7 @@ const keepsAttempts = ({ dependency, attempts }: Promises): Checker =>
       return calls.map((call, position) => {
         const first = hasKeys ? position : afterLastSuccess;
         if (wentThrough(call)) afterLastSuccess = position + 1;
-        const from = (calls[first] ?? call).calledAt;
+        const from = itemAt(calls, first).calledAt;
         const to = calls[position + 1]?.calledAt ?? history.endedAt;
         const count = hasKeys ? call.requests.length : countBefore(requests, to) - countBefore(requests, from);
         const possibleSenders = position + 1 - first;

@@ -17,7 +17,7 @@ import {
 } from '../../parts/guarded/calls.ts';
 import { spanOf } from '../../parts/intervals.ts';
 import { limit, transitMargin } from '../../parts/limits.ts';
-import { maxOf, runningMax } from '../../parts/sorted.ts';
+import { itemAt, maxOf, runningMax } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import { citedAt, levelsOf, mostDuring } from './occupancy.ts';
 
@@ -42,7 +42,9 @@ const rejectsOnlyIfFull = ({ dependency, concurrency }: Promises): Checker =>
     cases(history) {
       const calls = callsOf(history, dependency);
       const full = burstsOf(history, calls).filter(({ held }) => held.length >= concurrency);
-      const between = calls.slice(positionAt(calls, full[0]?.to ?? 0), positionAt(calls, full.at(-1)?.from ?? 0));
+      const [first, last] = [full[0], full.at(-1)];
+      if (first === undefined || last === undefined) return [];
+      const between = calls.slice(positionAt(calls, first.to), positionAt(calls, last.from));
       const holders = levelsOf(calls.filter((call) => !wasRejected(call)).map((call) => stayOf(history, call)));
       return between.filter(wasRejected).map((call) => {
         const taken = mostDuring(holders, spanOf(call));
@@ -136,7 +138,7 @@ const keepsOrder = ({ dependency, fifo }: Promises): Checker =>
       if (!fifo) return [];
       const calls = callsOf(history, dependency);
       const admitted = calls.filter(({ isKeyed, requests }) => isKeyed && requests.length > 0);
-      const admissionOf = ({ requests }: GuardedCall): Nanos => requests[0]?.startedAt ?? 0;
+      const admissionOf = ({ requests }: GuardedCall): Nanos => itemAt(requests, 0).startedAt;
       const lastAdmission = runningMax(admitted, admissionOf);
       return admitted.flatMap((call): Case[] => {
         const at = admissionOf(call);

@@ -1,6 +1,6 @@
 /** How old the answers of a cache are: since their load, and since a write or a removal. */
 
-import { breaches } from '../../../../checkers/lib/breaches.ts';
+import { breaches, type Case } from '../../../../checkers/lib/breaches.ts';
 import { precedes } from '../../../../harness/core/history/precedes.ts';
 import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import type { StubExchange } from '../../../../harness/core/measure/stub-traffic.ts';
@@ -196,31 +196,35 @@ export const reloads = (promises: Promises): Checker =>
       const { invalidatesWithin = 0 } = promises;
       const byPlace = groupBy(successesOf(history, ...removals), ({ node, key = 'all' }) => `${node} ${key}`);
       if (byPlace.size === 0) return [];
-      const lastBefore = (read: Operation, key: string): Operation | undefined =>
-        lastWhile(
-          byPlace.get(`${read.node} ${key}`) ?? [],
-          ({ calledAt }) => calledAt < read.calledAt - invalidatesWithin,
-        );
-      return timelinesOf(history, promises).flatMap((timeline) => {
-        const { key, reads, writes, loadingUntil } = timeline;
-        const lastWrite = runningMax(writes, appliedBy);
-        return reads.filter(isOk).flatMap((read) => {
-          const loadedBy = endOf(read) + slackAt(history, endOf(read));
-          if (loadedBy > history.endedAt || mayLoseLoad(timeline, read)) return [];
-          const filledAt = Math.max(
-            loadingUntil(loadedBy),
-            lastWrite((write) => !precedes(read, write)),
-          );
-          return [lastBefore(read, key), lastBefore(read, 'all')].flatMap((removal) => {
-            if (removal === undefined || endOf(removal) + invalidatesWithin > read.calledAt) return [];
-            const breach = `Too stale: ${read.node} answered a read of ${key} after \`${removal.action}\`, without asking the store again.`;
-            return {
-              at: endOf(read),
-              operations: indicesOf([removal, read]),
-              breach: filledAt <= removal.calledAt ? breach : undefined,
-            };
-          });
-        });
-      });
+      /** The last removal of the key and the last `clear`, if they must have taken effect. */
+      function removalsBefore({ node, key, calledAt }: Operation): Operation[] {
+        const dueBy = calledAt - invalidatesWithin;
+        return [`${node} ${key}`, `${node} all`]
+          .flatMap((place) => lastWhile(byPlace.get(place) ?? [], (removal) => removal.calledAt < dueBy) ?? [])
+          .filter((removal) => endOf(removal) <= dueBy);
+      }
+      return timelinesOf(history, promises).flatMap((timeline) =>
+        readsAfterRemovals(history, timeline, removalsBefore),
+      );
     },
   });
+
+function readsAfterRemovals(
+  history: History,
+  timeline: Timeline,
+  removalsBefore: (read: Operation) => Operation[],
+): Case[] {
+  const { key, reads, writes, loadingUntil } = timeline;
+  const lastWrite = runningMax(writes, appliedBy);
+  return reads.filter(isOk).flatMap((read) => {
+    const at = endOf(read);
+    const loadedBy = at + slackAt(history, at);
+    if (loadedBy > history.endedAt || mayLoseLoad(timeline, read)) return [];
+    const writtenAt = lastWrite((write) => !precedes(read, write));
+    const filledAt = Math.max(loadingUntil(loadedBy), writtenAt);
+    return removalsBefore(read).map((removal) => {
+      const breach = `Too stale: ${read.node} answered a read of ${key} after \`${removal.action}\`, without asking the store again.`;
+      return { at, operations: indicesOf([removal, read]), breach: filledAt <= removal.calledAt ? breach : undefined };
+    });
+  });
+}

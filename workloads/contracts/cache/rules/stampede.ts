@@ -55,7 +55,7 @@ function openAtEach(loads: readonly Load[], { key, requests, nextChange }: Timel
     const alone = { from: to, to, value: 1, seen: 'each key had 1 load at a time' };
     if (others === 0 || first === undefined) return alone;
     const from = first.startedAt;
-    const hadValue = (requests[0]?.startedAt ?? from) < from;
+    const hadValue = requests[0] !== undefined && requests[0].startedAt < from;
     const mayIncludeRefresh = hadValue && Math.min(first.endedAt, load.endedAt) - to < briefLoad;
     const value = mayIncludeRefresh ? others : others + 1;
     if (value === 1) return alone;

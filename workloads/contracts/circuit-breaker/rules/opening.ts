@@ -7,7 +7,7 @@ import { nameOf } from '../../parts/dependency.ts';
 import { mostCited, usualTime } from '../../parts/guarded/calls.ts';
 import { successesToClose } from '../../parts/guarded/scenario.ts';
 import { limit, type Measurement } from '../../parts/limits.ts';
-import { countWhile } from '../../parts/sorted.ts';
+import { countWhile, itemAt } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import { callsSinceReady, citedUpTo, mayHaveWaited, type Round, resultsOf, roundsOf } from './rounds.ts';
 import {
@@ -89,14 +89,14 @@ export function streaksOf(history: History, rounds: readonly Round[], promises: 
       value = 0;
     }
     value += calls.length;
-    while (first < position && to - (rounds[first] ?? round).from >= memory) {
-      value -= rounds[first]?.calls.length ?? 0;
+    while (first < position && to - itemAt(rounds, first).from >= memory) {
+      value -= itemAt(rounds, first).calls.length;
       first++;
     }
     if (calls.length > 1) return [];
     const operations = citedUpTo(rounds, position, Math.min(mostCited, position + 1 - first));
     const unlessOpen = mayBeTrial ? 'either' : 'closed';
-    return [{ from: (rounds[first] ?? round).from, to, value, operations, start: wasOpen ? 'half-open' : unlessOpen }];
+    return [{ from: itemAt(rounds, first).from, to, value, operations, start: wasOpen ? 'half-open' : unlessOpen }];
   });
 }
 
@@ -153,14 +153,14 @@ export const opensAtRate = (promises: Promises): Checker =>
           return [];
         }
         const { outcome, to } = round;
-        const from = (): Nanos => (rounds[first] ?? round).from;
+        const from = (): Nanos => itemAt(rounds, first).from;
         const isTooLong = (): boolean =>
           window.time === undefined
             ? position - first >= window.calls
             : to - from() >= windowsRemembered.atLeast * window.time;
         if (outcome === 'failed') failed++;
         while (first < position && isTooLong()) {
-          if (rounds[first]?.outcome === 'failed') failed--;
+          if (itemAt(rounds, first).outcome === 'failed') failed--;
           first++;
         }
         const size = position + 1 - first;

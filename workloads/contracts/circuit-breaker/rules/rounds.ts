@@ -19,7 +19,7 @@ import {
 import { includesStatus, successesToClose } from '../../parts/guarded/scenario.ts';
 import { indicesOf } from '../../parts/history.ts';
 import { remembered } from '../../parts/remembered.ts';
-import { maxOf } from '../../parts/sorted.ts';
+import { itemAt, maxOf } from '../../parts/sorted.ts';
 import { isClientError } from '../../parts/statuses.ts';
 import type { Promises } from '../options.ts';
 import { fewestFailures, type Result } from './threshold.ts';
@@ -127,7 +127,7 @@ type Seen = Pick<Round, 'calls' | 'requests' | 'from' | 'to'>;
 
 /** Whether the circuit may have opened in one round, and been half open for a call of the next. */
 export function mayHaveWaited(history: History, earlier: Seen, later: Seen, { resetTimeout }: Promises): boolean {
-  const lastEnd = Math.min(earlier.calls[0]?.returnedAt ?? earlier.to, earlier.requests.at(-1)?.endedAt ?? earlier.to);
+  const lastEnd = Math.min(itemAt(earlier.calls, 0).returnedAt, earlier.requests.at(-1)?.endedAt ?? earlier.to);
   const openedAt = earlier.calls.length > 1 ? earlier.from : lastEnd;
   const admittedAt = later.requests.at(later.calls.length > 1 ? -1 : 0)?.startedAt ?? later.to;
   return admittedAt - openedAt + slackOf(history, openedAt, later.to) >= earliestTrial * resetTimeout;

@@ -1,6 +1,7 @@
 /** When a circuit may open, and when it must. Between the two, libraries differ. */
 import { counted, percent } from '../../../../harness/core/measure/format.ts';
 import type { Interval } from '../../../../harness/core/measure/phases.ts';
+import { itemAt } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 
 /**
@@ -35,7 +36,7 @@ export function mayOpen(promises: Promises, results: readonly Result[]): boolean
     if (!first.mayHaveFailed) return false;
     let [failed, served] = [0, 0];
     for (let position = start; position < results.length; position++) {
-      const { from, mayHaveFailed } = results[position] as Result;
+      const { from, mayHaveFailed } = itemAt(results, position);
       if (window?.time !== undefined && from - first.to > windowsRemembered.atMost * window.time) break;
       if (mayHaveFailed) failed++;
       else served++;

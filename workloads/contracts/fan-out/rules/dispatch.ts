@@ -7,12 +7,13 @@ import { type StubExchange, wasServed } from '../../../../harness/core/measure/s
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
+import { assert } from '../../../../harness/core/util/errors.ts';
 import { countBefore, requestsTo } from '../../parts/dependency.ts';
 import { mostOpen, shownBy } from '../../parts/forwarding.ts';
 import { endOf } from '../../parts/history.ts';
 import { faultSpanOf, never, overlapsAny, spanOf } from '../../parts/intervals.ts';
 import { keysOf } from '../../parts/keys.ts';
-import { limit, transitMargin } from '../../parts/limits.ts';
+import { limit, type Measurement, transitMargin } from '../../parts/limits.ts';
 import { heldUnderOverload } from '../../parts/overload.ts';
 import { remembered } from '../../parts/remembered.ts';
 import { ascending, maxOf } from '../../parts/sorted.ts';
@@ -52,59 +53,70 @@ interface Delay extends Interval {
 }
 
 /** A promise that something happens at once. */
-const promptly =
-  (promise: keyof Promises, anomaly: string, delaysOf: (dispatch: Dispatch, promises: Promises) => Delay[]) =>
-  (promises: Promises): Checker =>
-    limit({
-      promise,
-      atMost: 0,
-      margin: transitMargin,
-      unit: 'time',
-      anomaly,
-      measure: (history) =>
-        (promises[promise] ? dispatchesOf(history, promises.workers) : []).flatMap((dispatch) =>
-          delaysOf(dispatch, promises).map(({ from, to: end, describe }) => {
-            const to = Math.max(from, Math.min(end, history.endedAt));
-            return {
-              from,
-              to,
-              value: to - from,
-              seen: describe(formatDuration(to - from)),
-              operations: [dispatch.query.index],
-            };
-          }),
-        ),
-    });
+interface Reaction {
+  readonly promise: keyof Promises;
+  readonly anomaly: string;
+  delaysOf(dispatch: Dispatch, promises: Promises): Delay[];
+}
 
-const usesConcurrency = promptly('minConcurrency', 'late-request', ({ query, requests }, { minConcurrency = 1 }) => {
+const reactions: readonly Reaction[] = [
+  { promise: 'minConcurrency', anomaly: 'late-request', delaysOf: waitsForTurn },
+  { promise: 'failsFast', anomaly: 'late-answer', delaysOf: waitsAfterErrors },
+  { promise: 'stopsDispatch', anomaly: 'leftover-request', delaysOf: lateStarts },
+  { promise: 'cancels', anomaly: 'leftover-request', delaysOf: lateEnds },
+];
+
+export const dispatchRules = (promises: Promises): Checker[] => [
+  limitsConcurrency(promises),
+  ...reactions.map((reaction) => reactsAtOnce(reaction, promises)),
+];
+
+function reactsAtOnce({ promise, anomaly, delaysOf }: Reaction, promises: Promises): Checker {
+  function measure(history: History): Measurement[] {
+    if (!promises[promise]) return [];
+    return dispatchesOf(history, promises.workers).flatMap((dispatch) =>
+      delaysOf(dispatch, promises).map((delay) => measurementOf(delay, dispatch.query, history)),
+    );
+  }
+  return limit({ promise, atMost: 0, margin: transitMargin, unit: 'time', anomaly, measure });
+}
+
+function measurementOf({ from, to: end, describe }: Delay, query: Operation, { endedAt }: History): Measurement {
+  const to = Math.max(from, Math.min(end, endedAt));
+  return { from, to, value: to - from, seen: describe(formatDuration(to - from)), operations: [query.index] };
+}
+
+function waitsForTurn({ requests }: Dispatch, { minConcurrency }: Promises): Delay[] {
+  assert(minConcurrency !== undefined, 'only a promised reaction is measured');
+  const [first] = requests;
   // A retry may back off.
-  if (!requests.every(wasServed)) return [];
+  if (first === undefined || !requests.every(wasServed)) return [];
   const ends = ascending(requests.map(closedAt));
   return requests.map(({ host, startedAt }, position) => ({
-    from: ends[position - minConcurrency] ?? requests[0]?.startedAt ?? query.calledAt,
+    // The first few are due together, and each later one when another has ended.
+    from: ends[position - minConcurrency] ?? first.startedAt,
     to: startedAt,
     describe: (time) => `the request to ${host} waited ${time} while fewer than ${minConcurrency} were open`,
   }));
-});
+}
 
-const failsFast = promptly('failsFast', 'late-answer', ({ query, requests }) =>
-  requests
-    // An HTTP client may repeat a request whose connection was closed, so only a status counts.
-    .filter((request) => typeof request.outcome === 'number' && !wasServed(request))
-    .map((request) => ({
-      from: closedAt(request),
-      to: endOf(query),
-      describe: (time) => `a query returned ${time} after the error of ${request.host}`,
-    })),
-);
+function waitsAfterErrors({ query, requests }: Dispatch): Delay[] {
+  // An HTTP client may repeat a request whose connection was closed, so only a status counts.
+  const failed = requests.filter((request) => typeof request.outcome === 'number' && !wasServed(request));
+  return failed.map((request) => ({
+    from: closedAt(request),
+    to: endOf(query),
+    describe: (time) => `a query returned ${time} after the error of ${request.host}`,
+  }));
+}
 
-const stopsDispatch = promptly('stopsDispatch', 'leftover-request', (dispatch) =>
-  afterReturn(dispatch, 'started', ({ startedAt }) => startedAt),
-);
+function lateStarts(dispatch: Dispatch): Delay[] {
+  return afterReturn(dispatch, 'started', ({ startedAt }) => startedAt);
+}
 
-const cancels = promptly('cancels', 'leftover-request', (dispatch) => afterReturn(dispatch, 'ended', closedAt));
-
-export const dispatchRules = [limitsConcurrency, usesConcurrency, failsFast, stopsDispatch, cancels];
+function lateEnds(dispatch: Dispatch): Delay[] {
+  return afterReturn(dispatch, 'ended', closedAt);
+}
 
 const closedAt = ({ endedAt = never }: StubExchange): Nanos => endedAt;
 

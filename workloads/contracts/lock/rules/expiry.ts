@@ -6,7 +6,7 @@ import type { History, Nanos, Operation } from '../../../../harness/core/model/t
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { groupBy, groupsOf } from '../../../../harness/core/util/groups.ts';
 import { endOf } from '../../parts/history.ts';
-import { limit } from '../../parts/limits.ts';
+import { limit, type Measurement } from '../../parts/limits.ts';
 import { firstAfter, lastWhile } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import { isGrant, isRefusal, mayHaveRenewed } from './holds.ts';
@@ -23,24 +23,35 @@ export const expiry = ({ freedWithin, lease }: Promises): Checker =>
       const requests = history.operations.filter((one) => one.action === 'acquire' || mayHaveRenewed(one));
       return groupsOf(requests, ({ key = '' }) => key)
         .flatMap(refusalsOf)
-        .flatMap(({ refusal, grant, takenBy }) => {
-          const { key, node, index, calledAt: to } = refusal;
-          const fault = lastWhile(history.faults, ({ from }) => from <= endOf(refusal));
-          let from = takenBy;
-          if (fault !== undefined) {
-            // A new leader may renew and extend each lease, and a clock that is set back extends it by any time.
-            const resumed = firstAfter(grants.get(node) ?? [], (one) => one.calledAt < (fault.until ?? to));
-            if (fault.nemesis === 'clock' || resumed === undefined) return [];
-            const extendedUntil = endOf(resumed) + 2 * (freedWithin ?? 0);
-            if (to < extendedUntil) return [];
-            from = Math.max(from, endOf(resumed));
-          }
-          const event = from === takenBy ? 'its last possible grant or renewal' : `\`${fault?.nemesis}\``;
-          const seen = `${key} was still taken ${formatDuration(to - from)} after ${event}`;
-          return [{ from, to, value: to - from, seen, operations: [grant.index, index] }];
-        });
+        .flatMap((refused) => timeTaken(history, refused, grants.get(refused.refusal.node) ?? [], freedWithin));
     },
   });
+
+/** For how long the lock had been taken at the refusal, unless a fault explains that. @param grants those of the refusing node */
+function timeTaken(
+  { faults }: History,
+  { refusal, grant, takenBy }: Refused,
+  grants: readonly Operation[],
+  freedWithin: Nanos = 0,
+): Measurement[] {
+  const to = refusal.calledAt;
+  let from = takenBy;
+  let event = 'its last possible grant or renewal';
+  const fault = lastWhile(faults, (one) => one.from <= endOf(refusal));
+  if (fault !== undefined) {
+    // A new leader may renew and extend each lease, and a clock that is set back extends it by any time.
+    const resumed = firstAfter(grants, (one) => one.calledAt < (fault.until ?? to));
+    if (fault.nemesis === 'clock' || resumed === undefined) return [];
+    const extendedUntil = endOf(resumed) + 2 * freedWithin;
+    if (to < extendedUntil) return [];
+    if (endOf(resumed) > takenBy) {
+      from = endOf(resumed);
+      event = `\`${fault.nemesis}\``;
+    }
+  }
+  const seen = `${refusal.key} was still taken ${formatDuration(to - from)} after ${event}`;
+  return [{ from, to, value: to - from, seen, operations: [grant.index, refusal.index] }];
+}
 
 /**
  * Whether a lock that was never released was refused after about this time, and granted soon afterwards. A refusal alone shows no

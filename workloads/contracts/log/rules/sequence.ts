@@ -7,7 +7,7 @@ import type { History, Json, Operation } from '../../../../harness/core/model/ty
 import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
 import { endOf, type Injected, injected, isOk } from '../../parts/history.ts';
-import { countWhile, runningMax } from '../../parts/sorted.ts';
+import { countWhile, itemAt, runningMax } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import {
   appendsOf,
@@ -89,7 +89,7 @@ const pairsOf = ({ records }: Run, field: 'offset' | 'value'): (readonly [Placed
       records.toSorted((a, b) => a.by.index - b.by.index),
       (record) => record[field],
     ).values(),
-  ].flatMap((same) => same.slice(1).map((next, position) => [same[position] as Placed, next] as const));
+  ].flatMap((same) => same.slice(1).map((next, position) => [itemAt(same, position), next] as const));
 
 function unwritten({ records, attempts }: Run): Anomaly[] {
   return records.flatMap((record) => {

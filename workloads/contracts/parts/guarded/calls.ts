@@ -34,7 +34,8 @@ function findCalls(history: History, dependency: Dependency): readonly GuardedCa
   let busyUntil = 0;
   return operations.map((operation, position): GuardedCall => {
     const { key = '', calledAt, returnedAt = history.endedAt } = operation;
-    const hasNoOverlap = busyUntil <= calledAt && returnedAt <= (operations[position + 1]?.calledAt ?? returnedAt);
+    const next = operations[position + 1];
+    const hasNoOverlap = busyUntil <= calledAt && (next === undefined || returnedAt <= next.calledAt);
     // In a paused process, a call may time out before its request is sent, which looks like a rejection.
     const isAlone = hasNoOverlap && !metPause({ from: calledAt, to: returnedAt });
     busyUntil = Math.max(busyUntil, returnedAt);

@@ -45,6 +45,6 @@ function isUnfinished(history: History, dependency: Dependency, operation: Opera
   if (action !== 'call' || wasAnswered(operation) || !hasErrorKind(completion, 'timeout')) return false;
   const first = callsOf(history, dependency).find((call) => call.index === index)?.requests[0];
   // A service need not have a timeout, and then waits for as long as the test withholds the answer.
-  const awaitsFirstAnswer = first !== undefined && (first.endedAt ?? returnedAt) >= returnedAt;
+  const awaitsFirstAnswer = first !== undefined && (first.endedAt === undefined || first.endedAt >= returnedAt);
   return !awaitsFirstAnswer;
 }

@@ -17,7 +17,7 @@ import { callsPerBackend, outagesOf, whileOthersWork } from './outages.ts';
 export function checksOf(history: History, target: string, since: Nanos = 0): readonly StubExchange[] {
   const node = forwardedTo(history, { target }).at(-1)?.from;
   return requestsTo(history, { target }, since).filter(
-    (one) => one.from === (node ?? one.from) && one.outcome !== undefined && keysOf(one).length === 0,
+    (one) => (node === undefined || one.from === node) && one.outcome !== undefined && keysOf(one).length === 0,
   );
 }
 

@@ -59,7 +59,10 @@ const oneCheckFails = scenario({
   name: 'one-check-fails',
   about:
     'Single health checks of a working backend fail, `fall` times but never in a row. Calls follow each before the next one.',
-  needs: [ownCheckPath, { text: 'a `fall` above 1', isMet: ({ promises: { fall = 1 } }) => fall > 1 }],
+  needs: [
+    ownCheckPath,
+    { text: 'a `fall` above 1', isMet: ({ promises: { fall } }) => fall !== undefined && fall > 1 },
+  ],
   cycles: 1,
   async steps(pool) {
     const { promises, busiest, hosts, callsAt, untilUsed, soFar, giveUp } = pool;

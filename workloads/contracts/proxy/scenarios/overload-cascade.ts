@@ -10,7 +10,7 @@ const backendsHang = scenario({
   needs: [
     {
       text: 'a `maxRequests` of at most 100 for the test',
-      isMet: ({ promises: { maxRequests = 0 } }) => maxRequests <= 100,
+      isMet: ({ promises: { maxRequests } }) => maxRequests === undefined || maxRequests <= 100,
     },
   ],
   cycles: 1,

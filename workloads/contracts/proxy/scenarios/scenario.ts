@@ -50,7 +50,7 @@ export const removalTime = ({ checkInterval = 0, fall = 0 }: Promises): Nanos =>
 
 export const ownCheckPath: Need<Promises> = {
   text: "the promise `checkPath`, with a path other than '/'",
-  isMet: ({ promises: { checkPath = '/' } }) => checkPath !== '/',
+  isMet: ({ promises: { checkPath } }) => checkPath !== undefined && checkPath !== '/',
 };
 
 export async function poolOf(controls: StepControls, promises: Promises, hosts: readonly string[]): Promise<Pool> {

@@ -3,6 +3,7 @@ import { precedes } from '../../../../harness/core/history/precedes.ts';
 import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
+import { assert } from '../../../../harness/core/util/errors.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
 import { type Injected, isOk, successesOf } from '../../parts/history.ts';
 import { limit, type Measurement, noiseOf, transitMargin } from '../../parts/limits.ts';
@@ -43,7 +44,8 @@ function differencesOf(history: History): Measurement[] {
     const { output } = after.completion;
     if (output === copy.completion.output)
       return [{ from: to, to, value: 0, seen: 'no connected replica was seen to stay behind' }];
-    const before = unchangedSince.get(after) ?? after;
+    const before = unchangedSince.get(after);
+    assert(before !== undefined, 'each read at the primary belongs to a series of equal ones');
     // A fault that began since then may have taken the primary away.
     const disturbs = (fault: Injected): boolean =>
       isHook(fault) || fault.from > before.calledAt || (fault.nodes.includes(copy.node) && !fault.options.between);

@@ -10,6 +10,7 @@ import type { Given, Need } from '../../parts/definition.ts';
 import { callsOf, followsSuccesses, slackOf, wasAnswered } from '../../parts/guarded/calls.ts';
 import { breakerOf, hasAny } from '../../parts/guarded/scenario.ts';
 import { transitMargin } from '../../parts/limits.ts';
+import { itemAt } from '../../parts/sorted.ts';
 import { isClientError } from '../../parts/statuses.ts';
 import type { Promises } from '../options.ts';
 import { type Attempt, attemptsOf, failedWith, honoredWait, isPrompt } from './attempts.ts';
@@ -90,10 +91,11 @@ const retriesFailures = ({ promises, service }: Given<Promises>): Checker =>
 
 /** A service may give up as soon as its next pause would pass the deadline. */
 function isNearDeadline({ call, position, request, slack }: Attempt, promises: Promises): boolean {
-  const { deadline = Number.POSITIVE_INFINITY, maxBackoff } = promises;
+  const { deadline, maxBackoff } = promises;
+  if (deadline === undefined) return false;
   const took = call.returnedAt - call.calledAt;
   const backoff = delayAt(promises, position)?.most ?? maxBackoff ?? Math.max(2 * took, deadline / 2);
-  return Number.isFinite(deadline) && took + backoff + (honoredWait(request, promises) ?? 0) + slack >= deadline;
+  return took + backoff + (honoredWait(request, promises) ?? 0) + slack >= deadline;
 }
 
 const usesAllAttempts = (promises: Promises): Checker =>
@@ -170,7 +172,7 @@ const stopsIfCanceled = (promises: Promises): Checker =>
       attemptsOf(history, promises)
         .filter(({ call }) => call.action === 'callAndCancel')
         .map(({ call, request: { startedAt: at } }) => {
-          const canceledBy = (call.requests[0]?.startedAt ?? at) + milliseconds(Number(call.input));
+          const canceledBy = itemAt(call.requests, 0).startedAt + milliseconds(Number(call.input));
           const isLate = at - canceledBy > transitMargin + slackOf(history, call.calledAt, at);
           const breach = `Needless retry: a request came at least ${formatDuration(Math.max(0, at - canceledBy))} after its call was canceled.`;
           return { at, operations: [call.index], breach: isLate ? breach : undefined };

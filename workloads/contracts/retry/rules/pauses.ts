@@ -9,7 +9,7 @@ import { groupBy } from '../../../../harness/core/util/groups.ts';
 import { callsOf, usualTime, wasAnswered } from '../../parts/guarded/calls.ts';
 import { indicesOf } from '../../parts/history.ts';
 import { limit, type Measurement, transitMargin } from '../../parts/limits.ts';
-import { maxOf } from '../../parts/sorted.ts';
+import { itemAt, maxOf } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import { type Attempt, askedWait, attemptsOf, honoredWait, isPrompt, type Retry, retriesOf } from './attempts.ts';
 
@@ -171,7 +171,7 @@ export function jitterSamples(history: History, promises: Promises): readonly (r
 function spreadOf(retries: readonly Retry[]): Nanos {
   const pauses = retries.map(pauseAfter).sort((a, b) => a - b);
   const tenth = Math.floor(pauses.length / 10);
-  return (pauses.at(-1 - tenth) ?? 0) - (pauses[tenth] ?? 0);
+  return itemAt(pauses, pauses.length - 1 - tenth) - itemAt(pauses, tenth);
 }
 
 const hasJitter = (promises: Promises): Checker =>

@@ -5,6 +5,7 @@ import type { StubExchange } from '../../../../harness/core/measure/stub-traffic
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { groupsOf } from '../../../../harness/core/util/groups.ts';
 import { callsOf, wentThrough } from '../../parts/guarded/calls.ts';
+import { itemAt } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import { retriesOf } from './attempts.ts';
 
@@ -42,8 +43,8 @@ const sendsSameRequest = (promises: Promises): Checker =>
     anomaly: 'changed-request',
     what: 'repeated requests',
     cases: (history) =>
-      (promises.sameRequest ? retriesOf(history, promises) : []).map(({ call, position, request, retry }) => {
-        const difference = differenceOf(call.requests[0] ?? request, retry);
+      (promises.sameRequest ? retriesOf(history, promises) : []).map(({ call, position, retry }) => {
+        const difference = differenceOf(itemAt(call.requests, 0), retry);
         const breach =
           difference && `Changed request: retry ${position + 1} ${difference} (\`sameRequest\`: promised).`;
         return { at: retry.startedAt, operations: [call.index], breach };

@@ -1,9 +1,10 @@
 /** Splits events into groups, and finds one of which the sample has more or fewer than chance explains. */
 import { precedes } from '../../../../harness/core/history/precedes.ts';
 import { formatCount } from '../../../../harness/core/measure/format.ts';
-import type { History, Operation } from '../../../../harness/core/model/types.ts';
+import type { History } from '../../../../harness/core/model/types.ts';
 import { groupBy, groupsOf } from '../../../../harness/core/util/groups.ts';
 import { successesOf } from '../../parts/history.ts';
+import { itemAt } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import { type Event, keptIn } from './events.ts';
 import { rangeOf } from './statistics.ts';
@@ -27,7 +28,7 @@ export function byPeriod({ share = 0.1 }: Promises): readonly Grouping[] {
 /** Only events that are sent one at a time have a period. More groups would make the check of any others weaker. */
 export function groupingsOf(history: History, promises: Promises): readonly Grouping[] {
   const emits = successesOf(history, 'emit');
-  const isInOrder = emits.slice(1).every((emit, position) => precedes(emits[position] as Operation, emit));
+  const isInOrder = emits.slice(1).every((emit, position) => precedes(itemAt(emits, position), emit));
   return promises.random && isInOrder ? [...byTraffic, ...byPeriod(promises)] : byTraffic;
 }
 

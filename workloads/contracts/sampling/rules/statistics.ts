@@ -17,7 +17,7 @@ export function rangeOf(events: number, chance: number, alpha: number): readonly
 }
 
 /** Such a share would need too many events for the usual power, so it gets a fixed number. */
-export const isSmall = (share = 1): boolean => share < 0.05;
+export const isSmall = (share: number | undefined): boolean => share !== undefined && share < 0.05;
 const eventsForSmallShare = 20_000;
 
 /** Enough for the groups of 25 nodes. */

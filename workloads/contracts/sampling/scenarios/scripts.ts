@@ -49,7 +49,7 @@ const skewedTraffic: ScenarioDefinition<Promises> = {
 /** Below it, a run keeps too few events to compare them with each other. */
 const comparableShare: Need<Promises> = {
   text: 'a `share` of at least 0.001',
-  isMet: ({ promises: { share = 1 } }) => share >= 0.001,
+  isMet: ({ promises: { share } }) => share === undefined || share >= 0.001,
 };
 
 /** Chance does not explain that the same position is kept in this many long cycles. */
