@@ -7,6 +7,7 @@ export interface Failure {
   /** True if the request certainly had no effect. */
   readonly rejected: boolean;
   readonly kind?: ErrorKind;
+  readonly status?: number;
 }
 
 /** Proxies and gateways send these when they give up on a backend that may still apply the request. */

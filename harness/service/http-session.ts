@@ -86,6 +86,8 @@ export interface SessionOptions extends Required<Omit<HttpOptions, 'publicUrl'>>
   readonly isRead: boolean;
   /** Parse a JSON integer that a number would round, such as a 64-bit ID, as a string of digits. */
   readonly hasExactIntegers?: boolean;
+  /** An error gets the note `status`. */
+  readonly notesStatus?: boolean;
   /** Default: `same-path` for a read, and otherwise `none`. */
   readonly follows?: Navigation<Reply>['follows'];
   readonly visitor?: Visitor;
@@ -93,7 +95,7 @@ export interface SessionOptions extends Required<Omit<HttpOptions, 'publicUrl'>>
   readonly rewrite?: ((path: string, request: RequestInit) => [string, RequestInit]) | undefined;
 }
 
-type Problem = Pick<Failure, 'message' | 'kind'>;
+type Problem = Pick<Failure, 'message' | 'kind' | 'status'>;
 
 type Transport<Result extends Reply> = (url: URL, request: HttpRequest) => Promise<Result>;
 
@@ -145,17 +147,22 @@ export async function overHttp(
       },
     };
   }
+  const noted = (completion: Completion, { status }: Problem): Completion =>
+    options.notesStatus && status !== undefined ? { ...completion, notes: { status } } : completion;
   try {
     const completion = await perform(requestsAs(options.visitor), session, requestsAs);
     const uncertainty = session.uncertainty();
-    return uncertainty === undefined ? completion : completionOf(isRead ? 'fail' : 'info', uncertainty);
+    return uncertainty === undefined
+      ? completion
+      : noted(completionOf(isRead ? 'fail' : 'info', uncertainty), uncertainty);
   } catch (error) {
     const failure = classify(error, timeoutMs);
     if (failure === undefined) throw error;
-    if (isRead || (failure.rejected && !session.mayHaveWritten())) return rejection(failure);
-    if (!failure.rejected) return completionOf('info', failure);
+    if (isRead || (failure.rejected && !session.mayHaveWritten())) return noted(rejection(failure), failure);
+    if (!failure.rejected) return noted(completionOf('info', failure), failure);
     const message = `${failure.message} (another request of this operation may have been applied)`;
-    return completionOf('info', { message, ...defined({ kind: session.uncertainty() ? 'other' : failure.kind }) });
+    const kind = session.uncertainty() ? 'other' : failure.kind;
+    return noted(completionOf('info', { message, ...defined({ kind }) }), failure);
   } finally {
     session.close();
   }
@@ -224,9 +231,9 @@ function openSession(
     try {
       const response = await exchange(hop, ...rest);
       if (response.status === 202 && !trustAccepted)
-        uncertainty ??= { message: 'HTTP 202: accepted, but not confirmed' };
+        uncertainty ??= { message: 'HTTP 202: accepted, but not confirmed', status: 202 };
       if (response.status === 207 && isWrite)
-        uncertainty ??= { message: 'HTTP 207: parts of the request may have failed' };
+        uncertainty ??= { message: 'HTTP 207: parts of the request may have failed', status: 207 };
       hasWritten ||= isWrite;
       if (isWrite) writes++;
       return response;

@@ -243,8 +243,8 @@ export interface PatternOfContract {
   readonly mechanism: string;
   /** The anomalies that are symptoms of the pattern. */
   readonly symptoms: readonly string[];
-  /** The scenarios that are left out, each with what it needs. */
-  readonly skipped: readonly { readonly name: string; readonly because: string }[];
+  /** The scenarios that are left out, each with what it needs. `promise` is set if that is only one promise, with any value. */
+  readonly skipped: readonly { readonly name: string; readonly because: string; readonly promise?: string }[];
   /** Why the pattern cannot be seen from outside. */
   readonly notCheckable?: string;
   /** A hash of each promise and its value, by which a later night knows that it was changed. */

@@ -31,6 +31,8 @@ const firstRevisionWith = {
   episodes: 3,
   /** A contract of a library draws its situations whatever is promised, and the simulator waits for production times. */
   drawnSituations: 3,
+  /** A contract's completions have the notes `status`, `declined` and `otherFields`. */
+  answerNotes: 3,
 };
 
 export const runsWith = (change: keyof typeof firstRevisionWith, { revision = 0 }: HistoryHeader): boolean =>

@@ -116,7 +116,7 @@ export const hookFault = 'hook';
 /** The note that records how a call of a hook ended, at its node. A call that never ended has none. Data: a `HookOutcome`. */
 export const hookOutcomeNote = 'hook-outcome';
 
-export type HookOutcome = { readonly action: string; readonly type: Completion['type'] };
+export type HookOutcome = { readonly action: string; readonly type: Completion['type']; readonly declined?: true };
 
 /** The note that records how the steps ended. Data: a `Situation`. */
 export const situationNote = 'situation';

@@ -116,6 +116,8 @@ export interface Connection {
   readonly http?: (request: PlainRequest) => Promise<PlainResponse>;
   /** Waiting costs no real time, so a client can afford long timeouts. Simulated contracts of libraries only. */
   readonly skipsIdleTime?: boolean;
+  /** A contract's completions get the notes that 0.11.0 added. Not set in the replay of an older run. */
+  readonly notesAnswers?: boolean;
 }
 
 /** Performs the workload's operations against the target. */

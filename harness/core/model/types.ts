@@ -56,7 +56,7 @@ type CompletionError = {
 /** The keys that lead to a value inside another. */
 export type JsonPath = readonly string[];
 
-/** What the output of an application's action or read does not show. */
+/** What the output of an application's action or read, or of a contract's operation, does not show. */
 export type CompletionNotes = {
   /** The paths that got nothing but HTTP 404. */
   readonly notFound?: readonly string[];
@@ -78,6 +78,12 @@ export type CompletionNotes = {
   readonly missing?: string;
   /** The version that a read returned with its value. */
   readonly version?: number | string;
+  /** The HTTP status behind the error of a contract's operation. Absent before 0.11.0. */
+  readonly status?: number;
+  /** The user's function for a contract's operation returned false. Absent before 0.11.0. */
+  readonly declined?: true;
+  /** A hash of the fields besides `token` and `id` in an answer that was taken for the grant of a lock. Absent before 0.11.0. */
+  readonly otherFields?: number;
 };
 
 /** A request that a generator produces and a client performs. */

@@ -67,11 +67,9 @@ interface Clients {
 
 function clientsOf({ config, workload, client, header, random, recorder }: PreparedRun): Clients {
   const { scenario, settings, test } = config;
+  const features = { skipsIdleTime: skipsIdleTime(scenario, header), notesAnswers: runsWith('answerNotes', header) };
   function open(connection: Connection): Client {
-    const opened = client(
-      skipsIdleTime(scenario, header) ? { ...connection, skipsIdleTime: true } : connection,
-      settings,
-    );
+    const opened = client({ ...connection, ...features }, settings);
     return runsWith('namedOutages', header) ? namingOutages(opened) : opened;
   }
   const sabotage = test?.sabotage;

@@ -37,7 +37,7 @@ export function createHookNemesis(
           node,
           kind: 'note',
           name: hookOutcomeNote,
-          data: { action, type: outcome.type },
+          data: { action, type: outcome.type, ...(outcome.notes?.declined && { declined: true }) },
         });
       if (outcome?.type === 'fail') record([], `refused: ${outcome.error}`);
       if (outcome?.type === 'info') record([], `outcome unknown: ${outcome.error}`);

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
+import { declined } from '../parts/completions.ts';
 import { contractOf } from '../parts/contract.ts';
 import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { generatedPattern } from '../parts/generated/pattern.ts';
@@ -50,8 +51,7 @@ export const definition: ContractDefinition<Promises> = {
     cas: {
       isOptional: true,
       returns: z.boolean().describe('true if it stored the value, and otherwise false'),
-      completionOf: (isStored) =>
-        isStored ? { type: 'ok', output: null } : { type: 'fail', error: '`cas` returned false' },
+      completionOf: (isStored) => (isStored ? { type: 'ok', output: null } : declined('cas')),
     },
     delete: { isOptional: true },
     append: { isOptional: true },

@@ -88,6 +88,20 @@ test.each<[Json, Json | undefined]>([
   expect((await call({ action: 'acquire', input: { owner: 'owner-1' } })).output).toEqual(expected);
 });
 
+test.each<[Json, Json, string]>([
+  [{ token: 1 }, { token: 2, note: 'not granted' }, 'unknown'],
+  [{ token: 1, won: 1 }, { token: 2, won: 0 }, 'unknown'],
+  [{ token: 1, ttlMs: 1000, by: 'a' }, { token: 2, ttlMs: 1000, by: 'b' }, 'invalid'],
+  [{ token: 1, acquired: true, at: 0 }, { token: 2, acquired: true, at: 10 }, 'invalid'],
+])('within the lease of %j, the answer %j is %s', async (first, second, expected) => {
+  async function answered(owner: string, body: Json, at: number): Promise<Draft> {
+    const call = readingGrants(async () => ({ type: 'ok', output: answer.parse(body) as Json }));
+    return { ...acquire(owner, true, at), completion: await call({ action: 'acquire', input: { owner } }) };
+  }
+  const operations = [await answered('a', first, 0), await answered('b', second, 10)];
+  expect(rules[0]?.check(historyOf({ operations })).valid).toBe(expected);
+});
+
 test.each(['refuses', 'waits'])('accepts a lock that %s under any delay, but not a second holder', (design) =>
   seeded((random) => {
     const delay = (): number => delayOf(random, 1500);

@@ -12,7 +12,6 @@ import { inBatches, unusedValue } from '../parts/rows/rows.ts';
 import { hooksOf } from '../parts/rows/timeline.ts';
 import type { Promises } from './options.ts';
 import { openingBalance } from './rules/balances.ts';
-import { declined } from './scenarios/mover.ts';
 
 export async function recover(controls: RecoveryControls, { promises }: Given<Promises>): Promise<void> {
   const { soFar, sleep, mustServe } = controls;
@@ -47,11 +46,11 @@ export async function recover(controls: RecoveryControls, { promises }: Given<Pr
 async function finishMove({ soFar, hook }: RecoveryControls): Promise<'done' | 'unfinished' | 'never worked'> {
   const last = hooksOf(soFar()).at(-1);
   if (last === undefined) return 'done';
-  if (last.what.endsWith(declined)) return 'unfinished';
   const { action, key, input = null, node } = last.options;
   const calls = callsOf(soFar(), String(action));
   const again = { action: String(action), key: String(key ?? ''), input, node: String(node) };
   const lastCall = calls.at(-1);
+  if (lastCall?.wasDeclined) return 'unfinished';
   let hasEnded = lastCall === undefined || hasSucceeded(lastCall);
   if (!hasEnded) {
     const repeated = await hook(again);

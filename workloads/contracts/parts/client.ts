@@ -12,6 +12,7 @@ import { overHttp, type SessionOptions } from '../../../harness/service/http-ses
 import { placeOf, store, toJson } from '../../../harness/service/json.ts';
 import { preview } from '../../../harness/service/mistakes.ts';
 import { describeThrown, isProgrammingError } from '../../../harness/service/thrown.ts';
+import { declined, withoutAnswerNotes } from './completions.ts';
 import type { Call, FunctionRule, Plan } from './definition.ts';
 
 /** The argument of a contract's operation or hook: what to do, and the functions that send requests to `node`. */
@@ -66,7 +67,12 @@ export function clientsOf(
   return (adapt = (call) => call) =>
     (connection) => {
       const call = adapt(callOver(connection), connection);
-      return { invoke: (invocation, done) => call(invocation).then(done), close() {} };
+      const recorded = (completion: Completion): Completion =>
+        connection.notesAnswers ? completion : withoutAnswerNotes(completion);
+      return {
+        invoke: (invocation, done) => call(invocation).then((completion) => done(recorded(completion))),
+        close() {},
+      };
     };
 }
 
@@ -83,7 +89,7 @@ async function perform(
     return await overHttp(
       connection,
       node,
-      { ...settings, isRead: user.isRead === true },
+      { ...settings, isRead: user.isRead === true, notesStatus: true },
       async (requests, session) => {
         const value = await user.perform({
           ...contextOf(connection, requests, session),
@@ -93,9 +99,10 @@ async function perform(
           ...user.extras?.(input),
         });
         if (user.returns !== undefined) return shaped(action, user, value);
-        if (value === false) return { type: 'fail', error: `\`${action}\` returned false` };
+        if (value === false) return declined(action);
         // `get` hides a 404, which is no confirmation if the service takes writes as GET requests.
-        if (session.endedNotFound() && !session.mayHaveWritten()) return { type: 'info', error: 'HTTP 404' };
+        if (session.endedNotFound() && !session.mayHaveWritten())
+          return { type: 'info', error: 'HTTP 404', notes: { status: 404 } };
         return { type: 'ok', output: null };
       },
     );

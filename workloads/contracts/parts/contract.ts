@@ -137,8 +137,11 @@ function testsOf<Promises extends object>(
       return { ...common, contract: { mechanism, symptoms: [], skipped: [], notCheckable: pattern.notCheckable } };
     }
     const skipped = pattern.scenarios.flatMap(({ name, needs = [] }) => {
-      const unmet = needs.filter(({ isMet, isForRealTime }) => !isForRealTime && !isMet(given)).map(({ text }) => text);
-      return unmet.length === 0 ? [] : [{ name, because: `needs ${unmet.join(' and ')}` }];
+      const unmet = needs.filter(({ isMet, isForRealTime }) => !isForRealTime && !isMet(given));
+      if (unmet.length === 0) return [];
+      const because = `needs ${unmet.map(({ text }) => text).join(' and ')}`;
+      const promise = unmet.length === 1 ? unmet[0]?.promise : undefined;
+      return [{ name, because, ...defined({ promise }) }];
     });
     const controls = pattern.scenarios
       .filter(({ name }) => !skipped.some((other) => other.name === name))

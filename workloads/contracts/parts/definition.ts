@@ -125,6 +125,8 @@ export interface ScenarioDefinition<Promises> {
 export interface Need<Promises> {
   /** Completes "needs …", such as "the hook `snapshot`". */
   readonly text: string;
+  /** Set if this promise meets it, whatever its value. */
+  readonly promise?: string;
   /** It only keeps a wait short, so the simulator runs the scenario without it. */
   readonly isForRealTime?: true;
   isMet(given: Given<Promises>): boolean;
@@ -187,6 +189,7 @@ export const needsPromise = <Promises>(
   ...values: readonly string[]
 ): Need<Promises> => ({
   text: `the promise \`${name}${values.length === 0 ? '' : `: '${values[0]}'`}\``,
+  ...(values.length === 0 && { promise: name }),
   isMet: ({ promises: { [name]: value } }) =>
     values.length === 0 ? value !== undefined && value !== false : values.includes(String(value)),
 });

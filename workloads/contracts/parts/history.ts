@@ -8,21 +8,6 @@ export const endOf = ({ returnedAt = Number.POSITIVE_INFINITY }: Operation): Nan
 
 export const errorOf = (completion: Completion): string => (completion.type === 'ok' ? '' : completion.error);
 
-/**
- * A history has only the text of an error, such as `HTTP 429 Too many requests`. A change here changes the verdicts of stored ones.
- *
- * @param status a code, or a class of codes
- */
-export function hasStatus(completion: Completion, status: number | '4xx' | '5xx'): boolean {
-  const firstDigits = String(status).replace('xx', '');
-  return errorOf(completion).startsWith(`HTTP ${firstDigits}`);
-}
-
-export const isRateLimited = (completion: Completion): boolean => hasStatus(completion, 429);
-
-/** The user's function declined, which is recorded as "`delete` returned false". */
-export const returnedFalse = (completion: Completion): boolean => errorOf(completion).endsWith('returned false');
-
 export type Injected = Fault & { readonly until: Nanos };
 
 /** For the rules, a crash at a file operation is the kill or the power cut with which it ends. It begins when the call is held. */

@@ -13,12 +13,13 @@ import {
 } from '../../../harness/core/model/steps.ts';
 import type { Completion, History, Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import { groupBy } from '../../../harness/core/util/groups.ts';
+import { wasHookDeclined } from './completions.ts';
 import type { Given } from './definition.ts';
 import type { RandomHook } from './generated/background.ts';
 import { type Injected, injected } from './history.ts';
 import { countWhile } from './sorted.ts';
 
-export type HookCall = Injected & { readonly outcome: HookOutcome['type'] };
+export type HookCall = Injected & { readonly outcome: HookOutcome['type']; readonly wasDeclined: boolean };
 
 /** The calls of one hook must not overlap at a node. */
 export function callsOf(history: History, hook: string): HookCall[] {
@@ -31,7 +32,8 @@ export function callsOf(history: History, hook: string): HookCall[] {
     .map((call) => {
       const own = notesByNode.get(call.nodes[0] as NodeId) ?? [];
       const end = own[countWhile(own, ({ at }) => at <= call.from)];
-      return { ...call, outcome: (end?.data as HookOutcome | undefined)?.type ?? 'info' };
+      const ending = end?.data as HookOutcome | undefined;
+      return { ...call, outcome: ending?.type ?? 'info', wasDeclined: wasHookDeclined(history, call, ending) };
     });
 }
 

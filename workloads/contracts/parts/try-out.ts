@@ -5,6 +5,9 @@ import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
 import type { Invocation, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import { HarnessError, Refusal } from '../../../harness/core/util/errors.ts';
+import { groupsOf } from '../../../harness/core/util/groups.ts';
+import { likelyStatusOf } from './completions.ts';
+import { errorOf } from './history.ts';
 
 /** A service may be healthy a while before its dependencies are. */
 const patience = seconds(15);
@@ -41,11 +44,16 @@ function neverWorked({ giveUp }: StepControls, action: string, attempts: readonl
   const problem = `\`${action}\` never succeeded, even without faults (${commonestError(attempts)})`;
   const isSlow = attempts.length === 0 || attempts.some(({ completion }) => hasErrorKind(completion, 'timeout'));
   if (isSlow) return giveUp(problem);
+  const [commonest] = groupsOf(attempts, ({ completion }) => errorOf(completion)).toSorted(
+    (a, b) => b.length - a.length,
+  );
+  const status = commonest && likelyStatusOf(commonest[0].completion);
   // A server error is an ordinary regression, which needs a report with the logs.
-  if (/HTTP 5\d\d/.test(problem))
+  if (status !== undefined && status >= 500)
     throw new HarnessError({ code: 'broken', message: `The operation ${problem}.`, hint: "See the service's log." });
-  const hint = problem.includes('HTTP 202')
-    ? 'If that status means that it took effect, give the service `http: { trustAccepted: true }`.'
-    : 'Check its request, and the port of the container.';
+  const hint =
+    status === 202
+      ? 'If that status means that it took effect, give the service `http: { trustAccepted: true }`.'
+      : 'Check its request, and the port of the container.';
   throw new Refusal(`The operation ${problem}.`, hint);
 }

@@ -23,9 +23,10 @@ import {
   valid,
 } from '../../../harness/core/model/verdict.ts';
 import { groupBy, groupsOf } from '../../../harness/core/util/groups.ts';
+import { isRateLimited } from '../parts/completions.ts';
 import type { Given } from '../parts/definition.ts';
 import { callsOf, type Forwarded, forwardedTo, latencyOf, openAtOnce, shownBy } from '../parts/forwarding.ts';
-import { injected, isOk, isRateLimited } from '../parts/history.ts';
+import { injected, isOk } from '../parts/history.ts';
 import { loneCalls, overlapsAny, spanOf } from '../parts/intervals.ts';
 import { limit, type Measurement, noiseOf, notesOf } from '../parts/limits.ts';
 import { heldUnderOverload } from '../parts/overload.ts';

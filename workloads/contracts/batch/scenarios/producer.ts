@@ -4,9 +4,9 @@ import type { StubExchange } from '../../../../harness/core/measure/stub-traffic
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Invocation, Nanos, Operation } from '../../../../harness/core/model/types.ts';
+import { declined, hasStatus } from '../../parts/completions.ts';
 import type { Call } from '../../parts/definition.ts';
 import { requestsTo } from '../../parts/dependency.ts';
-import { hasStatus } from '../../parts/history.ts';
 import { createNames, requireKey, withKey } from '../../parts/keys.ts';
 import { tryOut } from '../../parts/try-out.ts';
 import type { Promises } from '../options.ts';
@@ -85,7 +85,6 @@ export const readingAcknowledgements =
   async (invocation) => {
     const completion = await call(invocation);
     if (invocation.action !== 'submit') return completion;
-    if (completion.type === 'ok')
-      return completion.output === false ? { type: 'info', error: '`submit` returned false' } : completion;
+    if (completion.type === 'ok') return completion.output === false ? declined('submit', 'info') : completion;
     return acknowledges !== 'delivered' && hasStatus(completion, 202) ? { type: 'ok', output: [] } : completion;
   };

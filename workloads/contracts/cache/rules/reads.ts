@@ -1,8 +1,9 @@
 /** Tells loads from writes, and what a read has returned. */
 import type { StubExchange } from '../../../../harness/core/measure/stub-traffic.ts';
 import type { History, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
+import { hasStatus } from '../../parts/completions.ts';
 import { requestsTo } from '../../parts/dependency.ts';
-import { errorOf, hasStatus, isOk } from '../../parts/history.ts';
+import { errorOf, isOk } from '../../parts/history.ts';
 import { namesIn } from '../../parts/keys.ts';
 import type { Promises } from '../options.ts';
 

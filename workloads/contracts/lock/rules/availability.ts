@@ -9,7 +9,8 @@ import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { groupBy, groupsOf } from '../../../../harness/core/util/groups.ts';
-import { endOf, errorOf, hasStatus, isOk, isRateLimited, returnedFalse, successesOf } from '../../parts/history.ts';
+import { hasStatus, isConflict, isRateLimited, statusOf, wasDeclined } from '../../parts/completions.ts';
+import { endOf, errorOf, isOk, successesOf } from '../../parts/history.ts';
 import { latestEnd, never, overlapCounter, spanOf, timeOf } from '../../parts/intervals.ts';
 import type { Measurement } from '../../parts/limits.ts';
 import { limit, noiseOf, transitMargin } from '../../parts/limits.ts';
@@ -171,10 +172,9 @@ function wasTurnedDown(call: Operation): boolean {
   if (hasStatus(completion, '5xx')) return timeOf(call) < promptError;
   if (completion.type !== 'fail') return false;
   const isClientError = hasStatus(completion, '4xx') && !isRateLimited(completion);
-  return isClientError || returnedFalse(completion) || completion.error.startsWith('precondition');
+  return isClientError || wasDeclined(completion) || isConflict(completion);
 }
 
 function answerOf({ completion }: Operation): string {
-  const error = errorOf(completion);
-  return error.startsWith('HTTP') ? error : 'a refusal';
+  return statusOf(completion) === undefined || isConflict(completion) ? 'a refusal' : errorOf(completion);
 }

@@ -1,10 +1,12 @@
 /**
  * Reads the answer of `acquire`, which should be a boolean, `{ token }` or `{ id }`. Configs for earlier releases pass on whole
  * responses, whose other fields are ignored only if they cannot mean "no". The word lists are kept for those, and must not grow.
+ * They can miss a refusal, so `rules/guesses.ts` lets no failure rest on them.
  */
 import { z } from 'zod';
 import type { JsonObject } from '../../../../harness/core/model/types.ts';
 import { defined } from '../../../../harness/core/util/defined.ts';
+import { hashLabel } from '../../../../harness/core/util/random.ts';
 import type { Call } from '../../parts/definition.ts';
 import type { Holder } from '../options.ts';
 
@@ -34,7 +36,9 @@ const notGranted = z.union([z.object({ acquired: z.literal(false) }), z.object({
 
 export const answer = z
   .union([z.boolean(), notGranted.transform(() => false), grant])
-  .describe('false for a refusal, and for a grant true, or an object with only a numeric `token` or a string `id`');
+  .describe(
+    '`false` for a refusal, and for a grant `true`, `{ token }` with a number or `{ id }` with a string, without other fields',
+  );
 
 /** The names that the scenarios and the recovery give to owners. */
 const ownerName = /^(first|owner|final)-\d+$/;
@@ -51,5 +55,9 @@ export const readingGrants =
     const isTaken = Object.entries(others).some(
       ([name, value]) => holder.test(name) && ownerName.test(String(value)) && value !== owner,
     );
-    return { ...completion, output: !isTaken && defined({ token, id }) };
+    if (isTaken) return { ...completion, output: false };
+    const granted = { ...completion, output: defined({ token, id }) };
+    const unexplained = Object.entries(others).filter(([, value]) => value !== owner && value !== invocation.key);
+    if (unexplained.length === 0 || others.acquired === true || others.granted === true) return granted;
+    return { ...granted, notes: { otherFields: hashLabel(0, JSON.stringify(unexplained)) } };
   };

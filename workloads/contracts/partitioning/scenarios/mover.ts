@@ -1,6 +1,7 @@
 /** Moves keys away and back with the user's hooks. */
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { Completion, Invocation, NodeId } from '../../../../harness/core/model/types.ts';
+import { wasDeclined } from '../../parts/completions.ts';
 import { successesOf } from '../../parts/history.ts';
 import { keysOn, type Owners, type Shards, twoOf } from './shards.ts';
 
@@ -71,9 +72,6 @@ export function createMover(shards: Shards, first: Owners, prefers: 'join' | 'mo
   };
 }
 
-/** How the error of a hook ends if it has said that a move is not possible. */
-export const declined = 'returned false';
-
 /** Routers may learn of a move after its hook has ended, and that time belongs to the pause. */
 export function takesWrites(
   { now, within, patience, soFar }: Shards,
@@ -92,7 +90,7 @@ export async function perform(shards: Shards, move: Move, call: FirstCall = shar
     // After a crash in the first phase, the second must meet writes too.
     if (phase !== move.phases[0]) await takesWrites(shards, shards.keys());
     const outcome = await call(phase, move);
-    if (move.isOptional && outcome.type === 'fail' && outcome.error.endsWith(declined)) return false;
+    if (move.isOptional && wasDeclined(outcome)) return false;
     if (outcome.type !== 'ok') await shards.repeatHook(phase);
   }
   await shards.sleep(milliseconds(300));

@@ -4,6 +4,7 @@ import { type StubExchange, wasServed } from '../../../../harness/core/measure/s
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
+import { statusOf } from '../completions.ts';
 import { type Dependency, requestsDuring, requestsTo } from '../dependency.ts';
 import { indicesOf, injected } from '../history.ts';
 import { faultSpanOf, overlapsAny } from '../intervals.ts';
@@ -65,7 +66,7 @@ export const rateLimited = 'rate limited';
 /** The guard has decided. A cancellation, a client's timeout or a lost connection says nothing about it. */
 export function wasAnswered({ action, completion }: Operation): boolean {
   if (action === 'callAndCancel') return false;
-  if (completion.type === 'ok' || /^HTTP \d/.test(completion.error)) return true;
+  if (completion.type === 'ok' || statusOf(completion) !== undefined) return true;
   return !(
     hasErrorKind(completion, 'timeout') ||
     completion.error === rateLimited ||

@@ -2,7 +2,8 @@
 import type { RecoveryControls } from '../../../../harness/core/model/steps.ts';
 import type { History, Invocation, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import type { ContractService } from '../../../../harness/service/contracts/contract.ts';
-import { isOk, isRateLimited } from '../history.ts';
+import { isRateLimited } from '../completions.ts';
+import { isOk } from '../history.ts';
 import { createNames } from '../keys.ts';
 import { breakerOf, untilHalfOpen } from './scenario.ts';
 

@@ -6,9 +6,9 @@ import { milliseconds, seconds } from '../../../../harness/core/model/define.ts'
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Invocation, JsonObject, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import type { ContractService } from '../../../../harness/service/contracts/contract.ts';
+import { isRateLimited } from '../completions.ts';
 import type { Call, Given, Need, ScenarioDefinition } from '../definition.ts';
 import { type Dependency, degrade, nameOf, promisesOf, requestsTo, tryThrough } from '../dependency.ts';
-import { isRateLimited } from '../history.ts';
 import { createNames, keysOf } from '../keys.ts';
 import { isServerError } from '../statuses.ts';
 import { tryOut } from '../try-out.ts';

@@ -1,6 +1,6 @@
 import type { RecoveryControls } from '../../../../harness/core/model/steps.ts';
 import type { Invocation, Operation } from '../../../../harness/core/model/types.ts';
-import { hasStatus, returnedFalse } from '../history.ts';
+import { hasStatus, wasDeclined } from '../completions.ts';
 import { hasWorked } from '../restarts.ts';
 
 /** If the store has ever deleted a row, it must do so again after the faults. */
@@ -13,4 +13,4 @@ export async function mustDelete(
 
 /** An earlier attempt with an unknown outcome may have removed the row. */
 const isGone = ({ completion }: Operation): boolean =>
-  completion.type === 'ok' || hasStatus(completion, 404) || returnedFalse(completion);
+  completion.type === 'ok' || hasStatus(completion, 404) || wasDeclined(completion);

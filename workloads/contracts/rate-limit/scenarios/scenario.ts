@@ -7,8 +7,9 @@ import { commonestError } from '../../../../harness/core/measure/serving.ts';
 import { seconds } from '../../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Invocation, NodeId, Operation } from '../../../../harness/core/model/types.ts';
+import { isRateLimited, wasDeclined } from '../../parts/completions.ts';
 import type { Call, Given, Need, ScenarioDefinition } from '../../parts/definition.ts';
-import { isOk, isRateLimited } from '../../parts/history.ts';
+import { isOk } from '../../parts/history.ts';
 import { drawsSituations } from '../../parts/sequences/rounds.ts';
 import { tryOut } from '../../parts/try-out.ts';
 import type { Promises } from '../options.ts';
@@ -85,12 +86,9 @@ export const namingDecisions =
     const completion = await call(invocation);
     if (invocation.action !== 'request' && invocation.action !== 'consume') return completion;
     if (completion.type === 'ok') return { ...completion, output: 'admitted' };
-    if (!isRateLimited(completion) && !ownRefusal.test(completion.error)) return completion;
+    if (!isRateLimited(completion) && !wasDeclined(completion)) return completion;
     return { type: 'fail', error: limitedError };
   };
-
-/** "`request` returned false", but not the same words in the body of an error response. */
-const ownRefusal = /^`\w+` returned false/;
 
 /** More could overflow a listen queue. */
 const mostAtOnce = 48;
