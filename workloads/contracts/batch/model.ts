@@ -14,6 +14,7 @@ import { counted, formatDuration } from '../../../harness/core/measure/format.ts
 import { type StubExchange, wasServed } from '../../../harness/core/measure/stub-traffic.ts';
 import { milliseconds } from '../../../harness/core/model/define.ts';
 import { abstained, type Checker, invalid, unknown, valid } from '../../../harness/core/model/verdict.ts';
+import { itemAt } from '../../../harness/core/util/asserted.ts';
 import { groupsOf } from '../../../harness/core/util/groups.ts';
 import { asOperations, summarizing } from '../parts/anomalies.ts';
 import type { Given } from '../parts/definition.ts';
@@ -24,7 +25,6 @@ import { never, overlapsAny } from '../parts/intervals.ts';
 import { keysOf } from '../parts/keys.ts';
 import { limit, noiseOf } from '../parts/limits.ts';
 import { heldUnderOverload } from '../parts/overload.ts';
-import { itemAt } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
 import {
   batchesOf,

@@ -1,14 +1,5 @@
 /** Look-ups in sorted lists, which keep the rules of a long history linear. */
 
-import { assert } from '../../../harness/core/util/errors.ts';
-
-/** For a position that exists in every history. A default would turn a mistake in a rule into a wrong verdict. */
-export function itemAt<Item>(items: readonly Item[], position: number): Item {
-  const item = items[position];
-  assert(item !== undefined, 'the list has an item at this position');
-  return item;
-}
-
 /** The number of items that pass the test, by binary search. They must all come before those that fail it. */
 export function countWhile<Item>(sorted: readonly Item[], test: (item: Item) => boolean): number {
   let [low, high] = [0, sorted.length];

@@ -13,6 +13,7 @@ import { counted, formatCount, formatDuration } from '../../../harness/core/meas
 import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { History } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
+import { itemAt } from '../../../harness/core/util/asserted.ts';
 import type { Candidate, Given } from '../parts/definition.ts';
 import { countBefore, type Dependency, nameOf, requestsTo } from '../parts/dependency.ts';
 import {
@@ -27,7 +28,7 @@ import {
 import { reportsFailures, withoutFallback } from '../parts/guarded/effects.ts';
 import { indicesOf } from '../parts/history.ts';
 import { limit } from '../parts/limits.ts';
-import { itemAt, maxOf } from '../parts/sorted.ts';
+import { maxOf } from '../parts/sorted.ts';
 import { durationText } from '../parts/unpromised.ts';
 import { type Promises, retriedKinds } from './options.ts';
 import { failedWith, isPrompt, type Retry, retriesOf } from './rules/attempts.ts';

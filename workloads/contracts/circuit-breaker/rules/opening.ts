@@ -3,11 +3,12 @@ import { breaches, type Case } from '../../../../checkers/lib/breaches.ts';
 import type { Interval } from '../../../../harness/core/measure/phases.ts';
 import type { History, Nanos } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
+import { itemAt } from '../../../../harness/core/util/asserted.ts';
 import { nameOf } from '../../parts/dependency.ts';
 import { mostCited, usualTime } from '../../parts/guarded/calls.ts';
 import { successesToClose } from '../../parts/guarded/scenario.ts';
 import { limit, type Measurement } from '../../parts/limits.ts';
-import { countWhile, itemAt } from '../../parts/sorted.ts';
+import { countWhile } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import { callsSinceReady, citedUpTo, mayHaveWaited, type Round, resultsOf, roundsOf } from './rounds.ts';
 import {

@@ -4,6 +4,7 @@ import type { Interval } from '../../../../harness/core/measure/phases.ts';
 import { type StubExchange, wasServed } from '../../../../harness/core/measure/stub-traffic.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos } from '../../../../harness/core/model/types.ts';
+import { itemAt } from '../../../../harness/core/util/asserted.ts';
 import { assert } from '../../../../harness/core/util/errors.ts';
 import {
   callsOf,
@@ -19,7 +20,7 @@ import {
 import { includesStatus, successesToClose } from '../../parts/guarded/scenario.ts';
 import { indicesOf } from '../../parts/history.ts';
 import { remembered } from '../../parts/remembered.ts';
-import { itemAt, maxOf } from '../../parts/sorted.ts';
+import { maxOf } from '../../parts/sorted.ts';
 import { isClientError } from '../../parts/statuses.ts';
 import type { Promises } from '../options.ts';
 import { fewestFailures, type Result } from './threshold.ts';

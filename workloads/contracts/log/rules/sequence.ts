@@ -5,9 +5,10 @@ import { precedes } from '../../../../harness/core/history/precedes.ts';
 import { counted, formatCount } from '../../../../harness/core/measure/format.ts';
 import type { History, Json, Operation } from '../../../../harness/core/model/types.ts';
 import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
+import { itemAt } from '../../../../harness/core/util/asserted.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
 import { endOf, type Injected, injected, isOk } from '../../parts/history.ts';
-import { countWhile, itemAt, runningMax } from '../../parts/sorted.ts';
+import { countWhile, runningMax } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import {
   appendsOf,

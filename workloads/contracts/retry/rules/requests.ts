@@ -3,9 +3,9 @@ import { breaches, type Case } from '../../../../checkers/lib/breaches.ts';
 import { truncate } from '../../../../harness/core/measure/format.ts';
 import type { StubExchange } from '../../../../harness/core/measure/stub-traffic.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
+import { itemAt } from '../../../../harness/core/util/asserted.ts';
 import { groupsOf } from '../../../../harness/core/util/groups.ts';
 import { callsOf, wentThrough } from '../../parts/guarded/calls.ts';
-import { itemAt } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import { retriesOf } from './attempts.ts';
 

@@ -2,9 +2,9 @@
 import { precedes } from '../../../../harness/core/history/precedes.ts';
 import { formatCount } from '../../../../harness/core/measure/format.ts';
 import type { History } from '../../../../harness/core/model/types.ts';
+import { itemAt } from '../../../../harness/core/util/asserted.ts';
 import { groupBy, groupsOf } from '../../../../harness/core/util/groups.ts';
 import { successesOf } from '../../parts/history.ts';
-import { itemAt } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import { type Event, keptIn } from './events.ts';
 import { rangeOf } from './statistics.ts';
