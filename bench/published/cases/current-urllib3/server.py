@@ -1,7 +1,7 @@
 import urllib3
 from serve import DEPENDENCY, serve
 
-retries = urllib3.Retry(total=3, status_forcelist=[429, 503], backoff_factor=0.25, backoff_jitter=0.3, backoff_max=1, retry_after_max=2)
+retries = urllib3.Retry(total=3, status_forcelist=[429, 500, 502, 503, 504], backoff_factor=0.25, backoff_jitter=0.3, backoff_max=1, retry_after_max=2)
 http = urllib3.PoolManager(retries=retries, timeout=1, maxsize=50)
 
 
