@@ -90,6 +90,8 @@ test.each<[Json, Json | undefined]>([
 
 test.each<[Json, Json, string]>([
   [{ token: 1 }, { token: 2, note: 'not granted' }, 'unknown'],
+  [{ token: 1, expiresAt: 1800000000000 }, { token: 2, expiresAt: 1800000000007 }, 'invalid'],
+  [{ token: 1, until: '2027-01-01T10:00:00.000Z' }, { token: 2, until: '2027-01-01T10:00:01.250Z' }, 'invalid'],
   [{ token: 1, won: 1 }, { token: 2, won: 0 }, 'unknown'],
   [{ token: 1, ttlMs: 1000, by: 'a' }, { token: 2, ttlMs: 1000, by: 'b' }, 'invalid'],
   [{ token: 1, acquired: true, at: 0 }, { token: 2, acquired: true, at: 10 }, 'invalid'],

@@ -43,6 +43,9 @@ export const answer = z
 /** The names that the scenarios and the recovery give to owners. */
 const ownerName = /^(first|owner|final)-\d+$/;
 
+/** A timestamp or a random ID. It differs between any two answers, so it does not set a refusal apart. */
+const timeOrId = /[\da-f:.TZ-]{10,}/g;
+
 /** Keeps only the token and the ID of a grant. An answer that names another owner as the holder is a refusal. */
 export const readingGrants =
   (call: Call): Call =>
@@ -59,5 +62,5 @@ export const readingGrants =
     const granted = { ...completion, output: defined({ token, id }) };
     const unexplained = Object.entries(others).filter(([, value]) => value !== owner && value !== invocation.key);
     if (unexplained.length === 0 || others.acquired === true || others.granted === true) return granted;
-    return { ...granted, notes: { otherFields: hashLabel(0, JSON.stringify(unexplained)) } };
+    return { ...granted, notes: { otherFields: hashLabel(0, JSON.stringify(unexplained).replace(timeOrId, '')) } };
   };
