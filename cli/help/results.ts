@@ -41,7 +41,7 @@ export const resultCommands: Commands = {
   merge: {
     summary: 'Combine the shards of a run into one result',
     details:
-      'Reads the results of `pitchpole run --shard`, writes one report, and exits with the code of the whole suite. Missing shards are listed.',
+      'Reads the results of `pitchpole run --shard`, writes one report, and exits with the code of all of them together. Missing shards are listed.',
     argument: ['<folder...>', 'The result folders of the shards, or folders that contain them'],
     options: [config, ...settings('out', 'results', 'nights', 'reporter', 'json', 'verbose', 'failOn')],
     examples: ['pitchpole merge shards', 'pitchpole merge shard-* --results report --reporter junit'],

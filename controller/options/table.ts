@@ -53,9 +53,9 @@ const selection = inGroup('Selection', {
   lastFailed: toggle('--last-failed', 'Re-run only the failures of the last run, with the same seeds'),
   shard: optional({
     flags: '--shard <part>',
-    about: 'Run one shard of the suite, such as 3/8. Use `auto` to take the shard from the CI environment',
+    about: 'Run one shard of the tests, such as 3/8. Use `auto` to take the shard from the CI environment',
     read: readShard,
-    fallbackText: 'the whole suite',
+    fallbackText: 'all tests',
   }),
 });
 
@@ -190,7 +190,7 @@ const containers = inGroup('Containers', {
   }),
   against: optional({
     flags: '--against <image>',
-    about: 'Repeat the suite with this image, such as api=shop:1.4, and report the differences. May be repeated',
+    about: 'Repeat the tests with this image, such as api=shop:1.4, and report the differences. May be repeated',
     read: read.images,
     repeats: true,
     data: true,
@@ -250,7 +250,8 @@ const output = inGroup('Output', {
   }),
   histories: row({
     flags: '--histories <which>',
-    about: 'With `all`, store every history of the report uncompressed. With `auto`, large simulator suites store less',
+    about:
+      'With `all`, store every history of the report uncompressed. With `auto`, less is stored if there are many simulated tests',
     read: read.choice('auto', 'all'),
     fallback: 'auto' as 'auto' | 'all',
   }),
