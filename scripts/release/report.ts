@@ -12,8 +12,8 @@ interface ReportOptions extends Pick<Options, 'suite' | 'seed'> {
 export function conclusionOf(pieces: readonly Piece[], folder: string): 'passed' | 'failed' | 'incomplete' {
   const statuses = pieces.map((piece) => readResult(folder, piece)?.status);
   if (statuses.includes('failed')) return 'failed';
-  if (statuses.includes(undefined) || !statuses.includes('passed')) return 'incomplete';
-  return 'passed';
+  const isComplete = statuses.length > 0 && statuses.every((status) => status === 'passed');
+  return isComplete ? 'passed' : 'incomplete';
 }
 
 export function formatReport(pieces: readonly Piece[], { suite, seed, folder, commit }: ReportOptions): string {
@@ -38,6 +38,7 @@ export function formatReport(pieces: readonly Piece[], { suite, seed, folder, co
     `# test:${suite} on ${commit}: ${conclusionOf(pieces, folder)}`,
     table(['Piece', 'Result', 'Commit', 'Estimate', 'Actual'], rows),
     // The failures come last, where a terminal shows them.
+    ...section('Skipped', withStatus('skipped').map(howToRepeat)),
     ...section('Failed', failed.map(howToRepeat)),
     `${counts.join(', ')}.\n`,
   ].join('\n\n');

@@ -30,16 +30,22 @@ async function run(pieces: readonly Piece[], options: Partial<RunOptions> = {}) 
 
 it('continues after a failure, and reports it with its command and log', async () => {
   const pieces = [
-    piece('stage/bad', ['process.exit(3)', 'console.log(6 * 7)']),
+    piece('group/bad', ['process.exit(3)', 'console.log(6 * 7)']),
     piece('unavailable', ['process.exit(75)', 'process.exit(1)']),
     piece('good', ['0']),
   ];
   expect(await run(pieces)).toMatchObject([{ status: 'failed' }, { status: 'skipped' }, { status: 'passed' }]);
-  const log = join(folder, 'stage_bad.log');
+  const log = join(folder, 'group_bad.log');
   expect(readFileSync(log, 'utf8')).toMatch(/^42$/m);
   const text = formatReport(pieces, { suite: 'soak', seed: 7, folder, commit: 'old' });
   expect(text).toContain('# test:soak on old: failed');
-  expect(text).toContain(`\`npm run test:soak -- stage/bad --seed 7\`, log in \`${log}\``);
+  expect(text).toContain(`\`npm run test:soak -- group/bad --seed 7\`, log in \`${log}\``);
+});
+
+it('a skipped piece makes the result incomplete', async () => {
+  const pieces = [piece('good', ['0']), piece('unavailable', ['process.exit(75)'])];
+  await run(pieces);
+  expect(conclusionOf(pieces, folder)).toBe('incomplete');
 });
 
 it('a piece that hangs fails, and the next one runs', async () => {
