@@ -1,4 +1,4 @@
-// Finds Chromium for the report tests, or installs it if running as root on Debian. Exit codes: see container-needs.mjs.
+// Finds Chromium for the report tests, or installs it if debian.mjs allows that. Exit codes: see container-needs.mjs.
 import { conclude, hasCommand, install, whyNotInstall } from './debian.mjs';
 
 conclude('the browser tests', ensureBrowser(), process.env.PITCHPOLE_REQUIRE_BROWSER === '1');

@@ -12,6 +12,8 @@ process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 // In a clone, the first `npx pitchpole` links the package into npm's cache and runs `prepare` again. Skip that second build.
 const { npm_command: command, npm_lifecycle_event: event } = process.env;
 if (command === 'exec' && event === 'prepare' && existsSync('dist/targets/claims/claims.tsv')) process.exit(0);
+// `npm cit` goes on to `npm test`, which begins with the build.
+if (command === 'install-ci-test' && event === 'prepare') process.exit(0);
 
 const checkers = { porcupine: ['index', 'workers/index', 'workers/worker'], elle: ['index'] };
 const outputs = ['dist', ...Object.keys(checkers).map((name) => `checkers/${name}/dist`)];

@@ -1,14 +1,14 @@
-// Finds Docker Compose for the differential tests, or installs conda-forge's into node_modules/.cache if there is micromamba.
+// Finds Docker Compose for the differential tests. With PITCHPOLE_INSTALL=1, micromamba installs it into node_modules/.cache.
 // Exit codes: see container-needs.mjs.
 import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { conclude, hasCommand, lastLine } from './debian.mjs';
+import { conclude, hasCommand, lastLine, mayInstall, notAllowed } from './debian.mjs';
 
 /** harness/worlds/compose/resolve/testing/fixtures.ts looks here too. */
 const PREFIX = fileURLToPath(new URL('../node_modules/.cache/docker-compose', import.meta.url));
-const { PITCHPOLE_COMPOSE, PITCHPOLE_INSTALL, PITCHPOLE_REQUIRE_COMPOSE, PITCHPOLE_REQUIRE_CONTAINERS } = process.env;
+const { PITCHPOLE_COMPOSE, PITCHPOLE_REQUIRE_COMPOSE, PITCHPOLE_REQUIRE_CONTAINERS } = process.env;
 
 conclude(
   'the comparisons with Docker Compose',
@@ -25,8 +25,7 @@ function ensureCompose() {
   // The tests prefer the cached program, so a broken one must not stay.
   rmSync(PREFIX, { recursive: true, force: true });
   if (isCompose('docker', 'compose') || isCompose('docker-compose')) return undefined;
-  if (PITCHPOLE_INSTALL === '0')
-    return 'Docker Compose 5 is not installed, and PITCHPOLE_INSTALL=0 forbids installing it';
+  if (!mayInstall) return `Docker Compose 5 is missing and cannot be installed: ${notAllowed}`;
   if (!hasCommand('micromamba')) return 'neither Docker Compose 5 nor micromamba is installed';
   console.log('installing docker-compose');
   const args = ['create', '-y', '-p', PREFIX, '--override-channels', '-c', 'conda-forge', 'docker-compose>=5'];

@@ -1,4 +1,4 @@
-// Finds a container engine, or installs and starts one if running as root on Debian.
+// Finds a container engine, or installs and starts one if debian.mjs allows that.
 // Exit codes: 0 if the container tests can run, 75 if they are skipped, and 1 if PITCHPOLE_REQUIRE_CONTAINERS=1 forbids skipping.
 import { spawn, spawnSync } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from 'node:fs';
@@ -11,7 +11,7 @@ const log = '/var/log/pitchpole-dockerd.log';
 const host = process.env.DOCKER_HOST || contextHost();
 
 const problem = await ensureEngine();
-conclude('the container suites', problem, process.env.PITCHPOLE_REQUIRE_CONTAINERS === '1');
+conclude('the tests on containers', problem, process.env.PITCHPOLE_REQUIRE_CONTAINERS === '1');
 
 /** Returns undefined if an engine is running, or else the reason why not. */
 async function ensureEngine() {

@@ -1,19 +1,15 @@
-// Installs system packages that the tests need. It does so only as root on Debian, and never on a personal machine.
+// Installs system packages that the tests need. It does so only with PITCHPOLE_INSTALL=1, as root on Debian.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 
-/** Returns undefined if installing is allowed, or else the reason why not. */
-export function whyNotInstall(environment = process.env) {
+export const mayInstall = process.env.PITCHPOLE_INSTALL === '1';
+export const notAllowed = 'that needs PITCHPOLE_INSTALL=1';
+
+/** Returns undefined if system packages may be installed, or else the reason why not. */
+export function whyNotInstall() {
   if (process.platform !== 'linux' || !isDebian()) return 'this is not Debian';
   if (process.getuid() !== 0) return 'this user is not root';
-  if (environment.PITCHPOLE_INSTALL === '0') return 'PITCHPOLE_INSTALL=0 forbids it';
-  const { CI, PITCHPOLE_INSTALL, PITCHPOLE_REQUIRE_CONTAINERS, PITCHPOLE_REQUIRE_BROWSER } = environment;
-  if (CI === 'true' || [PITCHPOLE_INSTALL, PITCHPOLE_REQUIRE_CONTAINERS, PITCHPOLE_REQUIRE_BROWSER].includes('1'))
-    return;
-  // sudo or a desktop session suggests a personal machine, whose owner should decide.
-  const { SUDO_USER, DISPLAY, WAYLAND_DISPLAY } = environment;
-  if (SUDO_USER || DISPLAY || WAYLAND_DISPLAY)
-    return 'this looks like a personal machine; set PITCHPOLE_INSTALL=1 to allow it';
+  return mayInstall ? undefined : notAllowed;
 }
 
 /** Installs packages with apt-get. Returns undefined on success, or else the error. */
@@ -37,7 +33,7 @@ export function conclude(what, problem, required) {
     console.error(`✕ ${what} cannot run, and skipping is forbidden: ${problem}`);
     process.exit(1);
   }
-  console.log(`\n!!!!  SKIPPED: ${what} will not run: ${problem}.  !!!!\n`);
+  console.log(`Skipped ${what}: ${problem}.`);
   process.exit(75);
 }
 

@@ -1,4 +1,4 @@
-// Finds a C compiler, PostgreSQL and Redis for the simulator, or installs them if running as root on Debian.
+// Finds a C compiler, PostgreSQL and Redis for the simulator, or installs them if debian.mjs allows that.
 // Exit codes: see container-needs.mjs.
 import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { conclude, hasCommand, install, whyNotInstall } from './debian.mjs';

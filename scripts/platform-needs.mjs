@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { conclude, hasCommand, install, lastLine, whyNotInstall } from './debian.mjs';
+import { conclude, hasCommand, install, lastLine, mayInstall, notAllowed, whyNotInstall } from './debian.mjs';
 
 /** The package of each command. */
 const forEngines = { mmdebstrap: 'mmdebstrap', 'dpkg-scanpackages': 'dpkg-dev', ip: 'iproute2' };
@@ -37,7 +37,7 @@ function ensureKubernetes() {
   const isInstalled = () =>
     ['kube-apiserver', 'kubelet', 'kubectl', 'etcd'].every((name) => existsSync(`${prefix}/bin/${name}`));
   if (isInstalled()) return undefined;
-  if (process.env.PITCHPOLE_INSTALL === '0') return 'PITCHPOLE_INSTALL=0 forbids installing Kubernetes';
+  if (!mayInstall) return `Kubernetes cannot be installed: ${notAllowed}`;
   if (!hasCommand('micromamba')) return 'they need micromamba to install Kubernetes';
   console.log('installing Kubernetes');
   const packages = ['kubernetes-server=1.34', 'kubernetes-client=1.34', 'etcd'];

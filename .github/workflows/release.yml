@@ -38,7 +38,7 @@ jobs:
           SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
         run: |
           sudo git config --system --add safe.directory "$GITHUB_WORKSPACE"
-          sudo --preserve-env=CI,GITHUB_STEP_SUMMARY env "PATH=$PATH" npm run "test:$SUITE" -- --shard "$SHARD"
+          sudo --preserve-env=CI,GITHUB_STEP_SUMMARY env "PATH=$PATH" PITCHPOLE_INSTALL=1 npm run "test:$SUITE" -- --shard "$SHARD"
       - name: Make the results readable for the upload
         if: always()
         run: sudo chown -R "$USER" .
