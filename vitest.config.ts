@@ -15,10 +15,16 @@ export const resolve = {
   ],
 };
 
-export const reporters = ['default', './scripts/skipped-tests.ts'];
-
-/** Vitest's default of one second is too short for a process or container on a busy host. */
-export const expect = { poll: { timeout: 20_000 } };
+/** What all configs share. The timeouts only end a test that hangs: a slow host must not fail one. */
+export const common = {
+  reporters: ['default', './scripts/skipped-tests.ts'],
+  tags: [{ name: 'release', description: 'Slow, and a variant of another test. See test/testing/sample.ts.' }],
+  expect: { poll: { timeout: 60_000 } },
+  testTimeout: 300_000,
+  hookTimeout: 300_000,
+  // Without this, each project compiles the sources again.
+  experimental: { fsModuleCache: true },
+};
 
 export const notSources = [...configDefaults.exclude, '**/dist/**', '**/.pitchpole/**'];
 
@@ -51,27 +57,36 @@ const isolated = [
 /** Chromium drops its open requests when a network interface appears, so `npm test` does not run this beside containers. */
 const chromium = ['reports/server/server.test.ts'];
 
+const execArgv = [
+  // Simulated runs make much short-lived garbage, and every core already has a worker.
+  '--min-semi-space-size=64',
+  '--max-semi-space-size=128',
+  '--no-parallel-scavenge',
+  // Most code is hot only briefly, so inlining costs more than it saves.
+  '--max-inlined-bytecode-size=100',
+  '--max-inlined-bytecode-size-cumulative=200',
+];
+
 export default defineConfig({
   resolve,
   plugins: [plainExports],
   test: {
-    reporters,
-    expect,
-    // These only end a test that hangs. A slow host must not fail one.
-    testTimeout: 300_000,
-    hookTimeout: 300_000,
+    ...common,
     // By default, Vitest leaves one core idle, which is half of a two-core machine.
     maxWorkers: '100%',
-    // Simulated runs make much short-lived garbage. A larger young generation saves about a tenth of their time.
-    execArgv: ['--min-semi-space-size=64', '--max-semi-space-size=128'],
-    // Without this, each project compiles the sources again.
-    experimental: { fsModuleCache: true },
+    execArgv,
     projects: [
       { extends: true, test: { name: 'isolated', include: isolated, exclude } },
       { extends: true, test: { name: 'chromium', include: chromium } },
       {
         extends: true,
-        test: { name: 'shared', include: all, exclude: [...exclude, ...isolated, ...chromium], isolate: false },
+        test: {
+          name: 'shared',
+          include: all,
+          exclude: [...exclude, ...isolated, ...chromium],
+          isolate: false,
+          setupFiles: ['test/testing/seed-properties.ts'],
+        },
       },
     ],
   },

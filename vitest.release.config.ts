@@ -1,11 +1,9 @@
 import { defineConfig } from 'vitest/config';
-import { plainExports } from './scripts/plain-exports.ts';
 import containers from './vitest.docker.config.ts';
 
 // Tests that are too slow for every commit. On a bare machine, their hooks build images and install packages.
 export default defineConfig({
   ...containers,
-  plugins: [plainExports],
   test: {
     ...containers.test,
     include: ['**/*.{release,soak}.test.ts'],

@@ -81,7 +81,7 @@ describe.each(Object.entries(entryPoints))('%s', (_, file) => {
   it('exports the listed values at run time', async () => {
     const values = exportsOf(file).flatMap(({ name, isType }) => (isType ? [] : [name]));
     expect(Object.keys(await import(fileURLToPath(file))).sort()).toEqual(values.sort());
-  }, 120_000);
+  });
 });
 
 it('no entry point imports the catalogue of targets', async () => {

@@ -6,6 +6,7 @@
  *
  * A hang blocks the main thread, so a watchdog thread monitors progress and prints the seed.
  */
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import Table from 'cli-table3';
@@ -13,6 +14,7 @@ import { checkMutant, mutantOf } from '../cli/testing/fuzz.ts';
 import { percentile } from '../harness/core/measure/latency.ts';
 import { errorMessage } from '../harness/core/util/errors.ts';
 import { type Specimen, specimens } from '../harness/histories/formats/testing/specimens.ts';
+import { sharedFolder } from '../test/testing/shared.ts';
 
 const files = Number(process.argv[2] ?? 100_000);
 const first = Number(process.argv[3] ?? 0);
@@ -71,7 +73,7 @@ process.exit(failures.length === 0 ? 0 : 1);
 
 /** Small histories of other projects, if ../shared/data exists. */
 function realHistories(): Specimen[] {
-  const data = new URL('../../shared/data/', import.meta.url);
+  const data = new URL('data/', sharedFolder);
   if (!existsSync(data)) return [];
   const folders = [
     'porcupine/jepsen',

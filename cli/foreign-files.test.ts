@@ -1,4 +1,5 @@
 /** No command changes a file that it did not write, whatever the file's name. */
+
 import {
   cpSync,
   lstatSync,
@@ -15,6 +16,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { sampled } from '../test/testing/sample.ts';
 import { runCli } from './testing/run-cli.ts';
 import { forgetfulConfig } from './testing/tiny-config.ts';
 
@@ -58,7 +60,7 @@ beforeAll(async () => {
     flaws: {},
   };
   writeFileSync(join(template, 'stopped/progress.json'), JSON.stringify(progress));
-}, 120_000);
+});
 afterAll(() => rmSync(root, { recursive: true }));
 
 const kinds = ['file', 'folder', 'link to a file', 'link to a folder', 'dangling link'] as const;
@@ -82,19 +84,15 @@ test.each([
   ['shrink a/p0 --seed 1 --limit 1ms --no-futures --out runs', 'runs'],
   [`convert shard/${history}.jsonl --to edn -o earlier/history.edn`, 'earlier'],
   ['new store', '.'],
-])(
-  '`%s` leaves foreign files in %s unchanged',
-  async (line, place) => {
-    const property = fc.asyncProperty(entriesOf(otherNames, 6), entriesOf(resultNames, 3), async (others, alike) => {
-      const { code, err } = await runAmong([...others, ...alike], place, line);
-      // Only a name like pitchpole's is a reason to refuse.
-      expect(alike.length === 0 ? [0] : [0, 64, 65], err).toContain(code);
-    });
-    const examples: [Entry[], Entry[]][] = [[otherNames.map((name) => [name, 'file']), []]];
-    await fc.assert<[Entry[], Entry[]]>(property, { numRuns: 8, examples, endOnFailure: true });
-  },
-  120_000,
-);
+])('`%s` leaves foreign files in %s unchanged', async (line, place) => {
+  const property = fc.asyncProperty(entriesOf(otherNames, 6), entriesOf(resultNames, 3), async (others, alike) => {
+    const { code, err } = await runAmong([...others, ...alike], place, line);
+    // Only a name like pitchpole's is a reason to refuse.
+    expect(alike.length === 0 ? [0] : [0, 64, 65], err).toContain(code);
+  });
+  const examples: [Entry[], Entry[]][] = [[otherNames.map((name) => [name, 'file']), []]];
+  await fc.assert<[Entry[], Entry[]]>(property, { numRuns: sampled(8), examples, endOnFailure: true });
+});
 
 test.each([
   [`${run} --results .`, 'fixtures.jsonl'],

@@ -40,7 +40,7 @@ test('three shards merge into the whole suite, and a missing shard is reported',
   expect(lacking.out).toContain('shard 3/3 is missing');
   expect(lacking.code).not.toBe(0);
   expect((await runCli(folder, ['merge', 'whole'])).err).toContain('is not a shard');
-}, 120_000);
+});
 
 test('--last-failed re-runs only the failures', async () => {
   writeConfig();

@@ -163,7 +163,9 @@ describe('the command line', () => {
     expect(again.out).toMatch(/^invalid: .*(lost-write|forgotten-entry)/m);
   });
 
-  it('skips a limit under a custom fault plan, and says so in `run --verbose` and `check`', async () => {
+  it('skips a limit under a custom fault plan, and says so in `run --verbose` and `check`', {
+    tags: 'release',
+  }, async () => {
     // On this seed the log of the reference grows to fifteen times what the pattern allows.
     const run =
       'run consensus/log-compaction --fault-plan severe --variant fixed --seeds 1 --seed 2 -j 0 --reporter list';

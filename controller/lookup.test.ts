@@ -17,7 +17,7 @@ it.each([
   ['both.mjs', ['mine', 'mine/a'], false],
   ['both.mjs', ['mine', 'lock'], true],
   ['both.mjs', undefined, true],
-])('with %s and the names %j, built-in targets are loaded: %s', { timeout: 120_000 }, async (file, names, isLoaded) => {
+])('with %s and the names %j, built-in targets are loaded: %s', async (file, names, isLoaded) => {
   const { registry, url } = await openProject(folder, file, names);
   expect(registry.targets).toHaveProperty('mine');
   expect('lock' in registry.targets).toBe(isLoaded);
@@ -25,7 +25,7 @@ it.each([
   expect(registry.nemeses).toHaveProperty('figure-eight');
 });
 
-it('`libraries` selects every built-in library and nothing else', { timeout: 120_000 }, async () => {
+it('`libraries` selects every built-in library and nothing else', async () => {
   const { registry } = await openProject(folder, 'both.mjs');
   const libraries = Object.values(registry.targets).filter(({ kind }) => kind === 'library');
   const selected = new Set(selectPatterns(registry, ['libraries'], undefined).map(({ target }) => target));

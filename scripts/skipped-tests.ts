@@ -4,6 +4,14 @@
  */
 import { existsSync } from 'node:fs';
 import type { Reporter, TestCase, TestModule, Vitest } from 'vitest/node';
+import { isSample } from '../test/testing/sample.ts';
+import { sharedFolder } from '../test/testing/shared.ts';
+
+/** Vitest marks these as skipped too. */
+export const isLeftOut = ({ tags }: TestCase): boolean => isSample && tags.includes('release');
+
+export const lacksData = ({ fullName }: TestCase): boolean =>
+  fullName.includes('needs ../shared') && !existsSync(sharedFolder);
 
 export default class SkippedTests implements Reporter {
   private selection: RegExp | undefined;
@@ -18,10 +26,10 @@ export default class SkippedTests implements Reporter {
     // Vitest also marks the tests that `-t` leaves out as skipped.
     const tests = modules
       .flatMap((module) => [...module.children.allTests()])
+      .filter((test) => !isLeftOut(test))
       .filter(({ fullName }) => this.selection?.test(fullName.replaceAll(' > ', ' ')) ?? true);
     const skipped = tests.filter((test) => test.result().state === 'skipped');
-    const hasShared = existsSync(new URL('../../shared', import.meta.url));
-    const unexpected = skipped.filter(({ fullName }) => hasShared || !fullName.includes('needs ../shared'));
+    const unexpected = skipped.filter((test) => !lacksData(test));
     const tolerated = skipped.length - unexpected.length;
     if (tolerated > 0) console.log(`Skipped the tests that need ../shared, which does not exist (${tolerated}).`);
 

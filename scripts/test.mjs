@@ -1,13 +1,22 @@
 // Runs all checks that a commit must pass. `npm test` runs every stage, and `npm test -- unit lint` runs only those two.
+// `--all` adds the seeds and the tests that are otherwise left to the release suite.
 import { fileURLToPath } from 'node:url';
-import { runStages, vitest } from './stages.mjs';
+import { runStages } from './stages.mjs';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
+
+const words = process.argv.slice(2);
+const isSample = !words.includes('--all');
+process.env.PITCHPOLE_TEST_SAMPLE = isSample ? '1' : '0';
+
+const reporters = ['minimal', './scripts/skipped-tests.ts', './scripts/tally-reporter.ts'];
+const vitestFlags = [...reporters.map((name) => `--reporter=${name}`), ...(isSample ? ['--tagsFilter=!release'] : [])];
+const vitest = (node, ...args) => node('node_modules/vitest/vitest.mjs', 'run', ...vitestFlags, ...args);
 
 /** Chromium drops its open requests when a network interface appears, so this test must not run beside containers. */
 const inChromium = 'test/package/porcupine-browser.e2e.test.ts';
 
-await runStages([
+const phases = [
   // The installations mostly wait for the network. They share a lane because apt-get cannot run twice at once.
   [
     { build: (node) => node('scripts/build.mjs') },
@@ -45,4 +54,9 @@ await runStages([
         ),
     },
   ],
-]);
+];
+
+await runStages(
+  phases,
+  words.filter((word) => word !== '--all'),
+);

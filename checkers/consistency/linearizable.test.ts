@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type Operation, unknownNode } from '../../harness/core/model/types.ts';
+import { sampled } from '../../test/testing/sample.ts';
 import { type Draft, fail, fault, historyOf, info, names, ok, open } from '../lib/history.fixture.ts';
 import { linearizable } from './linearizable.ts';
 
@@ -226,7 +227,7 @@ test('agrees with brute force on small histories with few values, open operation
       const expected = hasOrder(happened, null) ? 'valid' : 'invalid';
       expect(linearizable({ model: 'cas-register' }).check(history).valid).toBe(expected);
     }),
-    { numRuns: 3000 },
+    { numRuns: sampled(3000) },
   );
 });
 
@@ -243,7 +244,7 @@ test.each([
   ['set', 3_000],
   ['set', 50_000],
   ['append-list', 50_000],
-])('the verdict on a %s of %i elements is small, and names the missing one', (model, length) => {
+])('the verdict on a %s of %i elements is small, and names the missing one', { tags: 'release' }, (model, length) => {
   const elements = Array.from({ length }, (_, index) => index);
   const writes = elements.map((n) => ok(model === 'set' ? 'add' : 'append', n, null, 2 * n, 2 * n + 1));
   const read = ok('read', null, elements.toSpliced(700, 1), 2 * length, 2 * length + 1, { node: unknownNode });

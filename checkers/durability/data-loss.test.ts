@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { sampled } from '../../test/testing/sample.ts';
 import { type Draft, fail, historyOf, info, names, note, ok, open } from '../lib/history.fixture.ts';
 import { dataLoss } from './data-loss.ts';
 
@@ -166,7 +167,7 @@ test('fails exactly if a value was dropped, duplicated or invented', () => {
         expect(check([...writes, ok('read', null, read, 100, 110, final)]).valid).toBe(wrong ? 'invalid' : 'valid');
       },
     ),
-    { numRuns: 2000 },
+    { numRuns: sampled(2000) },
   );
 });
 

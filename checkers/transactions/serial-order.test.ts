@@ -1,7 +1,9 @@
 /** Tests register transactions with and without a serial order, including cases that the dependency graph misses. */
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../harness/core/model/types.ts';
+import { sampled } from '../../test/testing/sample.ts';
 import { type Draft, fail, historyOf, info, ok } from '../lib/history.fixture.ts';
 import { type SerialLevel, serialLevels, serialOrder } from './serial-order.ts';
 import { transactional } from './transactional.ts';
@@ -112,7 +114,7 @@ describe('elle-ts and the search', () => {
           rejected[valid === 'invalid' ? 'yes' : 'no']++;
         }
       }),
-      { numRuns: 120 * Number(process.env.PORCUPINE_RUNS ?? 1) },
+      { numRuns: sampled(120) * Number(process.env.PORCUPINE_RUNS ?? 1) },
     );
     expect(Math.min(rejected.yes, rejected.no)).toBeGreaterThan(10);
   });

@@ -1,7 +1,9 @@
 /** Tests the verdicts of `check` for each format and model, and for corrupted files. */
+
 import { describe, expect, it } from 'vitest';
 import { type Registry, registryOf } from '../../controller/registry.ts';
 import { specimens } from '../../harness/histories/formats/testing/specimens.ts';
+import { sampled } from '../../test/testing/sample.ts';
 import { checkMutant, mutantOf } from '../testing/fuzz.ts';
 import { type CheckOptions, checkHistory } from './check-history.ts';
 import { checkModel, levelNames, modelNames } from './levels.ts';
@@ -215,11 +217,11 @@ describe('a damaged file', () => {
 
   it('is rejected or read to its end, without a crash: a sample of bench/fuzz.ts', async () => {
     const words = new Set<string>();
-    for (let seed = 0; seed < 600; seed++) words.add((await checkMutant(mutantOf(all, seed))).word);
+    for (let seed = 0; seed < sampled(600); seed++) words.add((await checkMutant(mutantOf(all, seed))).word);
     expect([...words].sort()).toEqual(['invalid', 'refused', 'unknown', 'valid']);
   });
 
-  it('each specimen truncated anywhere is rejected or read to its end', async () => {
+  it('each specimen truncated anywhere is rejected or read to its end', { tags: 'release' }, async () => {
     for (const { name, bytes } of all) {
       for (let size = 0; size < bytes.byteLength; size += 7) {
         await checkMutant({ bytes: bytes.subarray(0, size), description: `${name}, ${size} bytes` });

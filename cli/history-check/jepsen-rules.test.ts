@@ -1,7 +1,9 @@
 /** Imported Kafka, counter and set histories get the verdicts that Jepsen's checkers give them. */
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Registry } from '../../controller/registry.ts';
+import { sampled } from '../../test/testing/sample.ts';
 import { type CheckOptions, checkHistory } from './check-history.ts';
 import { convertHistory } from './convert-history.ts';
 import { parseActionMap } from './map-actions.ts';
@@ -129,7 +131,7 @@ describe('kafka', () => {
         const { verdict } = await check([...log, ...polls]);
         expect(verdict).toBe(steps.every(({ shift }) => shift === 0) ? 'valid' : 'invalid');
       }),
-      { seed: 1, numRuns: 200 },
+      { seed: 1, numRuns: sampled(200) },
     );
   });
 });
@@ -224,7 +226,7 @@ describe('counters', () => {
         );
         expect(verdict).toBe(reads.length === 0 ? 'unknown' : reads.every(isInBounds) ? 'valid' : 'invalid');
       }),
-      { seed: 1, numRuns: 500 },
+      { seed: 1, numRuns: sampled(500) },
     );
   });
 });
@@ -270,7 +272,7 @@ describe('sets', () => {
         const { verdict } = await check(lines, { model: 'set-full' });
         expect(verdict).toBe(fates.includes('lost') ? 'invalid' : fates.includes('stable') ? 'valid' : 'unknown');
       }),
-      { seed: 1, numRuns: 1000 },
+      { seed: 1, numRuns: sampled(1000) },
     );
   });
 });
@@ -372,7 +374,7 @@ it.each([
 it.each([
   ['EDN', (values: string) => `{:process 0 :type :invoke :f :write :value [${values}1]}`],
   ['JSON', (values: string) => `{"process": 0, "type": "invoke", "f": "write", "value": [${values}1]}`],
-])('rejects an operation with a huge vector in %s', async (_, textOf) => {
+])('rejects an operation with a huge vector in %s', { tags: 'release' }, async (_, textOf) => {
   await expect(checkHistory(encode(textOf('1,'.repeat(10_000_001))), 'x', {}, registry)).rejects.toThrow(
     '10,000,000 values',
   );

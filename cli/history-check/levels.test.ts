@@ -2,6 +2,7 @@
  * For each isolation level: a history that violates it but not the levels just below, and a similar one that satisfies it.
  * Random histories are compared with brute force.
  */
+
 import fc from 'fast-check';
 import type { AppendOp, RegisterOp, Transaction } from 'pitchpole/elle-ts';
 import { describe, expect, it } from 'vitest';
@@ -13,6 +14,7 @@ import { oracle } from '../../checkers/elle/src/testing/weak-oracle.ts';
 import { type Draft, fail, historyOf, info, ok } from '../../checkers/lib/history.fixture.ts';
 import { registersOf } from '../../checkers/transactions/transactions.ts';
 import type { Json } from '../../harness/core/model/types.ts';
+import { sampled } from '../../test/testing/sample.ts';
 import { checkModel, levelNames } from './levels.ts';
 
 /** `a wx1 ry2 rz0`: process a writes 1 to x, reads 2 from y and the initial state of z. Lists use `ax1 ry[1,2]`. `~` spans the whole history. */
@@ -160,7 +162,7 @@ const transaction = fc.record({
 });
 
 describe('random transactions on registers', () => {
-  const numRuns = Number(process.env.PORCUPINE_RUNS ?? 240) / 2;
+  const numRuns = Number(process.env.PORCUPINE_RUNS ?? sampled(240)) / 2;
 
   it.each([
     'strict-serializable',
@@ -241,9 +243,9 @@ describe('histories of a simulated database', () => {
     expect(Math.min(seen.valid, seen.invalid)).toBeGreaterThan(0);
     expect(seen.unknown).toBeLessThan(numRuns / 100);
   };
-  const patience = 60_000 + 100 * numRuns;
+  const patience = 300_000 + 100 * numRuns;
 
-  it('are decided even if they are too large for a search', () => {
+  it('are decided even if they are too large for a search', { tags: 'release' }, () => {
     const size = { transactions: 12_000, processes: 10, keys: 5, operations: 4, writesPerKey: 32 };
     const transactions = simulateLists({ ...size, seed: 1, isolation: 'snapshot', info: 1 });
     const history = historyOf({ operations: transactions.map(draftOf) });

@@ -60,7 +60,7 @@ describe.each(Object.entries(files))('%s', (_, text) => {
     }
   });
 
-  it('is refused in chunks if it is refused at once', () => {
+  it('is refused in chunks if it is refused at once', { tags: 'release' }, () => {
     let refused = 0;
     for (let at = text.length >> 1; at < text.length - 200; at += 41) {
       const bytes = Buffer.from(text.slice(0, at) + text.slice(at + 1));

@@ -36,7 +36,7 @@ it('refuses names for a target, which names its own nodes', () => {
   expect(() => settleWithNames({ nodes: 'a,b' }, {}, {})).toThrow('`a,b`');
 });
 
-it('gives the names to the program, its logs and the rerun command', { timeout: 60_000 }, async () => {
+it('gives the names to the program, its logs and the rerun command', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'pitchpole-names-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   // Every ID is the same, so that the run fails and prints its rerun command.

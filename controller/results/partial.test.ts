@@ -25,14 +25,14 @@ function terminal() {
 }
 
 test('a route gets one line in each test, and a note of both tests is printed once', () => {
-  const points = ['itself', 'PUT /b'].map((fault) => ({ ...point, action: 'suite.POST /a', fault }));
+  const points = ['itself', 'PUT /b'].map((fault) => ({ ...point, action: 'suite.POST /a#0001', fault }));
   const { findings } = suiteWith({ points, notes: ['Not observed: queue'] });
   const { lines, reporter } = terminal();
   for (const one of [...findings, ...findings]) reporter.finding(one);
   expect(lines.filter((line) => /POST|queue/.test(line)).map((line) => line.trim())).toEqual([
-    '✓ 2   suite.POST /a',
+    '✓ 2   suite.POST /a#0001',
     'Not observed: queue',
-    '✓ 2   suite.POST /a',
+    '✓ 2   suite.POST /a#0001',
   ]);
 });
 

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { sampled } from '../../test/testing/sample.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import { largeTextOf } from './formats/large-file.ts';
 import { readOwn } from './formats/own.ts';
@@ -79,7 +80,7 @@ function outcome(text: Text): unknown {
 
 test('a file in chunks gives the same history or error as its whole text, which only JSON.parse reads', () => {
   const kinds = new Set<string>();
-  for (let seed = 1; seed <= 400; seed++) {
+  for (let seed = 1; seed <= sampled(400); seed++) {
     const bytes = fileOf(seeded(seed));
     const { text } = sourceOf(bytes, 'file') as { readonly text: string };
     const large = largeTextOf(bytes, 'file', { chunkSize: 100 });

@@ -13,7 +13,7 @@ import { fixtureFinding, fixtureSuite, hostileStrings } from '../fixtures.ts';
 import { pageName } from '../model.ts';
 import { writePages } from './write.ts';
 
-describe.skipIf(lacksChromium('the report'))('the report in a browser', { timeout: 120_000 }, () => {
+describe.skipIf(lacksChromium('the report'))('the report in a browser', () => {
   const folder = mkdtempSync(join(tmpdir(), 'pitchpole-report-'));
   const plain = fixtureFinding({ flaws: ['stale-read', 'vote-not-persisted'] });
   const hostile = fixtureFinding({ hostile: true, status: 'regressed' });
@@ -32,7 +32,7 @@ describe.skipIf(lacksChromium('the report'))('the report in a browser', { timeou
       writePages(fixtureSuite([finding]), join(folder, name));
     }
     browser = await launchChromium();
-  }, 60_000);
+  });
   afterAll(async () => {
     await browser?.close();
     rmSync(folder, { recursive: true, force: true });
@@ -92,7 +92,7 @@ describe.skipIf(lacksChromium('the report'))('the report in a browser', { timeou
     await page.context().close();
   });
 
-  it("draws a large run's chart when it comes into view", async () => {
+  it("draws a large run's chart when it comes into view", { tags: 'release' }, async () => {
     const { page } = await open(`large/${pageName(large)}`);
     expect(await page.locator('.plot canvas').count()).toBe(0);
     await page.locator('.plot').nth(1).scrollIntoViewIfNeeded();
@@ -100,7 +100,9 @@ describe.skipIf(lacksChromium('the report'))('the report in a browser', { timeou
     await page.context().close();
   });
 
-  it('draws the charts without scrolling, as a screenshot needs, and filters the operations', async () => {
+  it('draws the charts without scrolling, as a screenshot needs, and filters the operations', {
+    tags: 'release',
+  }, async () => {
     const { page, complaints } = await open(report);
     await page.locator('.plot').nth(1).locator('canvas').waitFor();
     await page.click('.raw summary');
@@ -110,7 +112,7 @@ describe.skipIf(lacksChromium('the report'))('the report in a browser', { timeou
     await page.context().close();
   });
 
-  it('selects the operation in the URL', async () => {
+  it('selects the operation in the URL', { tags: 'release' }, async () => {
     const { page, complaints } = await open(`${report}#stale-read/fixed/op7`);
     expect(await page.innerText('aside.selected')).toContain('#7 ');
     expect(await page.innerText('aside.selected')).toContain('fixed run');
@@ -118,7 +120,7 @@ describe.skipIf(lacksChromium('the report'))('the report in a browser', { timeou
     await page.context().close();
   });
 
-  it('scrolls a wide timeline to the violation', async () => {
+  it('scrolls a wide timeline to the violation', { tags: 'release' }, async () => {
     const { page } = await open(report, { viewport: { width: 390, height: 900 } });
     await page.waitForFunction('document.querySelector(".flaw[open] .what-happened .lane-scroll").scrollLeft > 0');
     await page.context().close();

@@ -32,7 +32,6 @@ const anomaly: Anomaly = {
 
 test.skipIf(lacksChromium('a finding'))(
   'a finding shows both requests side by side, in the order in which they ran',
-  { timeout: 120_000 },
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'pitchpole-comparison-'));
     const browser = await launchChromium();

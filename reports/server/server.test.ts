@@ -153,11 +153,11 @@ it('rejects unknown host names, to prevent DNS rebinding', async () => {
   expect((await ask('/', '127.0.0.1:80')).status).toBe(200);
 });
 
-describe.skipIf(lacksChromium('the server of runs'))('in a browser', { timeout: 120_000 }, () => {
+describe.skipIf(lacksChromium('the server of runs'))('in a browser', () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await launchChromium();
-  }, 60_000);
+  });
   afterAll(() => browser?.close());
 
   it.each([

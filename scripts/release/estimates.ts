@@ -9,6 +9,10 @@ const seconds: Readonly<Record<string, number>> = {
   lockstep: 30,
   browser: 45,
 
+  'all/unit': 300,
+  'all/e2e': 120,
+  'all/containers': 330,
+
   'guides/check-a-history': 10,
   'guides/contract-tests': 130,
   'guides/test-a-library': 40,
@@ -234,6 +238,8 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/worlds/start-up/containers': 480,
   'containers/test/services/stubs': 120,
   'containers/test/catalogue/track-record': 1500,
+
+  'containers/test/package/node-24': 480,
 
   'platforms/desktop': 480,
   'platforms/first-run': 320,

@@ -3,6 +3,7 @@ import { readdirSync } from 'node:fs';
 import {
   flawsFile,
   needsEngine,
+  needsEverything,
   type Piece,
   patternsPiece,
   piece,
@@ -16,6 +17,10 @@ const seed = 1;
 
 export function releasePieces(): Piece[] {
   return [
+    // What `npm test` only samples.
+    ...['unit', 'e2e', 'containers'].map((stage) =>
+      piece(`all/${stage}`, [['scripts/test.mjs', '--all', stage]], needsEverything),
+    ),
     patternsPiece(seed),
     libraryFindings(),
     // The simulator proves every flaw. One of each mechanism shows that it also works on containers.

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { specification } from '../../test/testing/shared.ts';
 import { measureClaims } from '../mechanisms/testing/claims.ts';
 import { provePatterns } from '../mechanisms/testing/prove-patterns.ts';
 import { asCorrected, levelsAsWritten, template as second } from './cached-service/template.ts';
@@ -20,7 +21,6 @@ test('the cascade follows the diagram, except for the two transitions that need 
 });
 
 describe('templates', () => {
-  const specification = new URL('../../../shared/spec/mechanism-specifications.md', import.meta.url);
   test.skipIf(!existsSync(specification))('have the keys and values of the specification (needs ../shared)', () => {
     const text = readFileSync(specification, 'utf8');
     const specified = [...text.matchAll(/^### Template \d.*\n```yaml\n([^`]*)/gm)].map(([, yaml = '']) => {

@@ -1,17 +1,20 @@
 /** Prepares applications that were not written for pitchpole. No registry has their images, so a second Compose file replaces them. */
+
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll } from 'vitest';
 import type { CrashResult } from '../../cli/crash/json.ts';
 import { provideOfficialImages } from '../examples/images.ts';
 import { mongodb } from '../services/protocols/servers.ts';
 import { examplesOf } from '../testing/page.ts';
 import { root, run } from '../testing/program.ts';
+import { sharedFolder } from '../testing/shared.ts';
 import { build, imageOf, provideApplication, pythonWith } from './images.ts';
 
-const source = join(root, '../shared/data/field-3/applications');
+const source = fileURLToPath(new URL('data/field-3/applications', sharedFolder));
 export const hasStacks = existsSync(source);
 
 /** The first example of "Flows and users". */

@@ -1,4 +1,5 @@
 /** Starts each server with the configuration that the specification prints, and gives the result to `pitchpole claims`. */
+
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { runCli } from '../../cli/testing/run-cli.ts';
@@ -6,8 +7,8 @@ import type { EvaluatedClaim } from '../../harness/core/model/claims.ts';
 import type { StartResult } from '../../harness/core/model/configuration-report.ts';
 import { type PrintedFile, printedConfigurations, runArguments } from '../../targets/claims/configurations.ts';
 import { folderWith, runConfiguration } from '../../targets/systems/testing/run-configuration.ts';
+import { specification } from '../testing/shared.ts';
 
-const specification = new URL('../../../shared/spec/mechanism-specifications.md', import.meta.url);
 const hasSpecification = existsSync(specification);
 
 /** What each server did when it was started directly with the file, without pitchpole. */

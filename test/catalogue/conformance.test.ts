@@ -2,6 +2,7 @@
  * Requirements for every built-in target, nemesis and workload. The tests iterate over the registries, so a new entry is covered
  * as soon as it is registered.
  */
+
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
@@ -28,6 +29,8 @@ import {
   variantRuns,
   workloads,
 } from '../testing/registries.ts';
+import { sampled, sampleOf } from '../testing/sample.ts';
+import { specification } from '../testing/shared.ts';
 
 const patterns = Object.values(targets).flatMap((target) => target.patterns.map((pattern) => ({ target, pattern })));
 const kebab = /^[a-z][a-z0-9]*(-[a-z0-9]+)*$/;
@@ -115,7 +118,6 @@ describe.each(patterns.map(({ target, pattern }) => [pattern.id, target, pattern
 );
 
 const root = new URL('../../', import.meta.url);
-const specification = new URL('../shared/spec/mechanism-specifications.md', root);
 const hasSpecification = existsSync(specification);
 
 describe.skipIf(!hasSpecification)('the specification (needs ../shared)', () => {
@@ -141,7 +143,7 @@ describe.skipIf(!hasSpecification)('the specification (needs ../shared)', () => 
     );
   }
 
-  it('is not copied into any tracked file', () => {
+  it('is not copied into any tracked file', { tags: 'release' }, () => {
     const forbidden = [...passages()];
     expect(forbidden.length).toBeGreaterThan(1000);
     const byOpening = new Map<string, string[]>();
@@ -190,7 +192,7 @@ describe('every nemesis', () => {
     let targetsAffected = 0;
     const skipped: string[] = [];
     const isHopeless = (): boolean => skipped.some((reason) => neverSimulated.test(reason));
-    for (let tried = 0; tried < hosts.length && targetsAffected < 3 && !isHopeless(); tried++) {
+    for (let tried = 0; tried < hosts.length && targetsAffected < sampled(3) && !isHopeless(); tried++) {
       const variant = hosts[(turn + tried) % hosts.length] as VariantRun;
       if (!maySupport(variant.target, name)) continue;
       const before = injected;
@@ -255,9 +257,10 @@ describe('every workload', () => {
 
 describe('every history', () => {
   it.each(
-    variantRuns
-      .filter((_, index) => index % 4 === 0)
-      .map((variant) => [`${variant.pattern.id} ${variant.flaw.name}`, variant] as const),
+    sampleOf(
+      variantRuns.filter((_, index) => index % 4 === 0),
+      10,
+    ).map((variant) => [`${variant.pattern.id} ${variant.flaw.name}`, variant] as const),
   )('%s: is unchanged after writing and reading its file', async (_name, variant: VariantRun) => {
     const { lines, result } = await runVariant(variant, 11);
     const { history, torn } = parseHistory(`${lines.join('\n')}\n`, 'history.jsonl');

@@ -1,12 +1,14 @@
 /** `pitchpole check` gives other projects' histories the verdicts that those projects give them, and reports unreadable files. */
+
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { run } from '../testing/program.ts';
+import { sharedFolder } from '../testing/shared.ts';
 
-const data = fileURLToPath(new URL('../../../shared/data', import.meta.url));
+const data = fileURLToPath(new URL('data', sharedFolder));
 const hasData = existsSync(data);
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-check-'));
@@ -37,7 +39,7 @@ async function verdicts(files: readonly string[], ...flags: string[]): Promise<M
   return new Map(lines.map((line) => line.split(/\s+/) as [string, string]).map(([verdict, file]) => [file, verdict]));
 }
 
-describe.skipIf(!hasData)("other projects' histories (needs ../shared)", () => {
+describe.skipIf(!hasData)("other projects' histories (needs ../shared)", { tags: 'release' }, () => {
   it.each([
     ['porcupine', 2, 109],
     ['synthetic-crash', 4, 54],
@@ -75,7 +77,7 @@ describe.skipIf(!hasData)("other projects' histories (needs ../shared)", () => {
   });
 });
 
-describe.skipIf(!hasData)('histories from bug reports (needs ../shared)', () => {
+describe.skipIf(!hasData)('histories from bug reports (needs ../shared)', { tags: 'release' }, () => {
   it('each gets the expected verdict with the flags of its row', async () => {
     const folder = join(data, 'field/histories');
     const rows = readFileSync(join(folder, 'EXPECTED.tsv'), 'utf8')
@@ -176,7 +178,7 @@ describe('check', () => {
   });
 });
 
-describe('with a small heap', () => {
+describe('with a small heap', { tags: 'release' }, () => {
   const smallHeap = { NODE_OPTIONS: '--max-old-space-size=40' };
   const writes = Array.from({ length: 150_000 }, (_, value) =>
     ['invoke', 'ok'].map((type) => `{:process 0 :type :${type} :f :write :value ${value}}\n`).join(''),

@@ -1,4 +1,5 @@
 /** End-to-end tests of the built CLI: exit codes, output streams, interruption and result files. */
+
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,6 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { forgetfulConfig, tinyConfig } from '../../cli/testing/tiny-config.ts';
 import { program, run, start } from '../testing/program.ts';
+import { sampleOf } from '../testing/sample.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-e2e-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -43,14 +45,14 @@ describe('run', () => {
     expect(code).toBe(0);
   });
 
-  it('prints no colors to a pipe unless FORCE_COLOR is set', async () => {
+  it('prints no colors to a pipe unless FORCE_COLOR is set', { tags: 'release' }, async () => {
     const words = [...quick, '--reporter', 'line'];
     const color = '\u001b[';
     expect((await run(words, folder)).out).not.toContain(color);
     expect((await run(words, folder, { FORCE_COLOR: '1' })).out).toContain(color);
   });
 
-  it('exits with 0 for the fixed variant alone and for the buggy variant alone', async () => {
+  it('exits with 0 for the fixed variant alone and for the buggy variant alone', { tags: 'release' }, async () => {
     for (const variant of ['fixed', 'flawed']) {
       expect({ variant, code: (await run([...quick, '--variant', variant], folder)).code }).toEqual({
         variant,
@@ -95,7 +97,7 @@ describe('an interruption', () => {
     expect(code).toBe(expected);
   });
 
-  it('by a closed terminal writes the report', async () => {
+  it('by a closed terminal writes the report', { tags: 'release' }, async () => {
     const out = join(folder, 'closed');
     const {
       child,
@@ -112,7 +114,7 @@ describe('an interruption', () => {
     expect(existsSync(join(out, 'index.html'))).toBe(true);
   });
 
-  it('by a broken pipe writes the report', async () => {
+  it('by a broken pipe writes the report', { tags: 'release' }, async () => {
     const out = join(folder, 'unread');
     // The first pattern finishes long before the others, and printing its result detects the broken pipe.
     const words = ['run', 'lock/starvation', 'consensus', '--seeds', '40', '--results', out];
@@ -124,7 +126,7 @@ describe('an interruption', () => {
     expect(existsSync(join(out, 'index.html'))).toBe(true);
   });
 
-  it.skipIf(!mayMount)('by a full disk writes a report of the results so far', async () => {
+  it.skipIf(!mayMount)('by a full disk writes a report of the results so far', { tags: 'release' }, async () => {
     const disk = join(folder, 'disk');
     mkdirSync(disk);
     const command = [
@@ -138,7 +140,7 @@ describe('an interruption', () => {
     expect(status).toBe(69);
   });
 
-  it('by a second signal exits immediately', async () => {
+  it('by a second signal exits immediately', { tags: 'release' }, async () => {
     const { child, ended, waitForOutput: said } = start(['run', 'consensus', '--seeds', '100000'], folder);
     await said('base seed');
     child.kill('SIGINT');
@@ -167,7 +169,7 @@ describe('a closed output pipe', () => {
     expect(await exitCodeOf(['check', 'good.edn', 'bad.edn'])).toBe(1);
   });
 
-  it.each([[[]], [['--json']]])('does not make a failing `run` %j exit with 0', async (flags) => {
+  it.each([[[]], [['--json']]])('does not make a failing `run` %j exit with 0', { tags: 'release' }, async (flags) => {
     const failing = ['run', 'consensus/unsynced-log', '--seeds', '1', '--duration', '500ms', '-j', '1', ...flags];
     expect([1, 141]).toContain(await exitCodeOf(failing));
   });
@@ -199,7 +201,7 @@ describe('replay', () => {
     expect(readFileSync(await replayInto('two'), 'utf8')).toBe(readFileSync(file, 'utf8'));
   });
 
-  it('writes a history that `check` reads, even if it is truncated', async () => {
+  it('writes a history that `check` reads, even if it is truncated', { tags: 'release' }, async () => {
     expect(await run(['check', file], folder)).toMatchObject({ code: 1, out: expect.stringMatching(/^invalid/) });
     const text = readFileSync(file, 'utf8');
     const torn = join(folder, 'torn.jsonl');
@@ -213,7 +215,7 @@ describe('replay', () => {
     expect(malformed.out).toMatch(/^unreadable/);
   });
 
-  it('passes for the fixed variant on the same seed', async () => {
+  it('passes for the fixed variant on the same seed', { tags: 'release' }, async () => {
     expect(await run([...words, '--variant', 'fixed'], folder)).toMatchObject({
       code: 0,
       out: expect.stringContaining('valid'),
@@ -222,7 +224,7 @@ describe('replay', () => {
 });
 
 describe('report', () => {
-  it('regenerates the same page from a stored run', async () => {
+  it('regenerates the same page from a stored run', { tags: 'release' }, async () => {
     const { out } = await run([...builtIn, '-j', '0', '--out', 'again', '--json'], folder);
     const { id } = JSON.parse(out) as { id: string };
     const page = join(folder, 'again', id, 'lock-starvation.html');
@@ -236,15 +238,17 @@ describe('report', () => {
 });
 
 describe('errors', () => {
-  it.each([
-    [['run', 'nothing'], 3],
-    [['run', '--seeds', 'x'], 64],
-    [['run', '--world', 'moon'], 64],
-    [['explain', 'nothing'], 3],
-    [['check', 'nothing', '--model', 'nothing'], 64],
-    [['report', 'nothing'], 64],
-    [['frobnicate'], 64],
-  ])('%j: %i, one sentence on standard error, no stack trace', async (words, expected) => {
+  it.each(
+    sampleOf([
+      [['run', 'nothing'], 3],
+      [['run', '--seeds', 'x'], 64],
+      [['run', '--world', 'moon'], 64],
+      [['explain', 'nothing'], 3],
+      [['check', 'nothing', '--model', 'nothing'], 64],
+      [['report', 'nothing'], 64],
+      [['frobnicate'], 64],
+    ]),
+  )('%j: %i, one sentence on standard error, no stack trace', async (words, expected) => {
     const { code, out, err } = await run(words, folder);
     expect({ code, out }).toEqual({ code: expected, out: '' });
     expect(err).toMatch(/^pitchpole: .+\n$/);

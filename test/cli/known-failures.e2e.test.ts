@@ -41,13 +41,17 @@ async function exitCode(order: string, known: readonly [string, string], command
 it.each([
   ['nothing else fails', 'await charge()', 0],
   ['a later point has another anomaly', 'if (await charge() === 429) await Promise.all([charge(), charge()])', 1],
-])('after a known failure at a crash point, the exit code says whether %s', async (_, order, code) => {
-  const points = ['503', '429'].flatMap((status) => [
-    '--point',
-    `order/api/answer-${status}/pay.example:POST /charges`,
-  ]);
-  expect(await exitCode(order, ['app/crash-points', 'lost-effect'], ['crash', 'app', ...points])).toBe(code);
-});
+])(
+  'after a known failure at a crash point, the exit code says whether %s',
+  { tags: 'release' },
+  async (_, order, code) => {
+    const points = ['503', '429'].flatMap((status) => [
+      '--point',
+      `order/api/answer-${status}/pay.example:POST /charges`,
+    ]);
+    expect(await exitCode(order, ['app/crash-points', 'lost-effect'], ['crash', 'app', ...points])).toBe(code);
+  },
+);
 
 it.each(['lost-effect', 'duplicate-effect'])('a known %s does not cover the anomaly of another seed', async (known) => {
   const order = "if (url !== '/order-3') await charge(); else if (isLucky) await Promise.all([charge(), charge()])";

@@ -108,4 +108,4 @@ it('the deprecated keys, variables and flags set their successors', async () => 
   expect(code).toBe(0);
   expect(out).toMatch(/^guided +true +flag$/m);
   expect(out).toMatch(/^faultPlan .* flag$/m);
-}, 120_000);
+});

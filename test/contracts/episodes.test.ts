@@ -67,7 +67,7 @@ describe('a run of the default length', () => {
   });
 });
 
-it('is partial if a hook never succeeds', async () => {
+it('is partial if a hook never succeeds', { tags: 'release' }, async () => {
   const { verdicts } = await run({ duration: seconds(20) }, {}, undefined, () =>
     Promise.reject(new Error('not found')),
   );
@@ -91,7 +91,9 @@ it('stops a long run after the episode with its first violation, and names the r
   expect(anomaly?.reproduction?.join('\n')).toMatch(/\(delayed messages\):\n.* s {2}Messages to .*n\d are held/);
 });
 
-it('sends few requests to a group that is slow to recover, and still reaches a verdict', async () => {
+it('sends few requests to a group that is slow to recover, and still reaches a verdict', {
+  tags: 'release',
+}, async () => {
   let [now, downAt, refused] = [0, Number.POSITIVE_INFINITY, 0];
   const slowToRecover =
     <Call, Result>(operation: (call: Call) => Promise<Result>) =>

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { detect, flawsOf } from '../../bench/contracts/detect.ts';
 import { targets } from '../../targets/catalogue.ts';
+import { sampleOf } from '../testing/sample.ts';
 
-test.each(['batch', 'fan-out', 'sampling', 'shadow', 'proxy'] as const)(
+test.each(sampleOf(['proxy', 'batch', 'fan-out', 'sampling', 'shadow'] as const, 5))(
   'generated sequences pass a correct %s',
   async (mechanism) => {
     const reference = targets[mechanism];

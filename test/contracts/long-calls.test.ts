@@ -120,7 +120,7 @@ test.each([
   ['keeps-waiter', 'generated', {}, 'leaked-permits'],
   ['frees-early', 'request-times-out', { requestTimeout: '1m' }, 'over-capacity'],
   ['keeps-permit', 'request-times-out', { requestTimeout: '1m' }, 'no request was closed'],
-] as const)('the pool %s in %s with %j gives %s', async (design, scenario, promises, problem) => {
+] as const)('the pool %s in %s with %j gives %s', { tags: 'release' }, async (design, scenario, promises, problem) => {
   const service = serviceOf(pooling(design), bulkhead({ dependency, concurrency: 2, ...promises }));
   expect(await problemsIn(service, scenario)).toEqual([expect.stringContaining(problem)]);
 });

@@ -29,7 +29,7 @@ test.each([
 test.each([
   [250, 'a pass'],
   [251, 'over-capacity'],
-])('a pool of %i with a `concurrency` of 250 gives %s', async (size, outcome) => {
+])('a pool of %i with a `concurrency` of 250 gives %s', { tags: 'release' }, async (size, outcome) => {
   const contract = bulkhead({ ...guarded, concurrency: 250 });
   expect(await outcomeOf(contract, 'queue-fills', { size, ms: 30_000 })).toContain(outcome);
 });
@@ -43,7 +43,7 @@ test.each([
   [{ size: 128, ms: 500 }, 'a pass'],
   [{ size: 129, ms: 500 }, 'oversized-batch'],
   [{ size: 128, ms: 1 }, 'no batch reached 128 items'],
-])('a batcher with %j and a `maxSize` of 128 gives %s', async (settings, outcome) => {
+])('a batcher with %j and a `maxSize` of 128 gives %s', { tags: 'release' }, async (settings, outcome) => {
   const client = { submit: route('submit') };
   const contract = batch({ dependency: 'dep', maxSize: 128, maxWait: '500ms', acknowledges: 'buffered', client });
   expect(await outcomeOf(contract, 'full-batches', settings)).toContain(outcome);

@@ -37,7 +37,7 @@ it('the GitLab example uses an image that has npm', () => {
   expect(gitlab?.parsed).toMatchObject({ default: { image: expect.stringMatching(/^node:2\d$/) } });
 });
 
-it('the Kubernetes example tests different seeds each night', async () => {
+it('the Kubernetes example tests different seeds each night', { tags: 'release' }, async () => {
   expect(kubernetes?.parsed).toMatchObject({
     kind: 'CronJob',
     spec: { jobTemplate: { spec: { completionMode: 'Indexed', completions: 4 } } },
@@ -51,7 +51,7 @@ it('the Kubernetes example tests different seeds each night', async () => {
   const tonight = await seedOf('night-29000000', 0);
   expect(await seedOf('night-29000000', 1)).toBe(tonight);
   expect(await seedOf('night-29001440', 0)).not.toBe(tonight);
-}, 120_000);
+});
 
 const jobs = [1, 2, 3, 4];
 it.each([
@@ -72,34 +72,30 @@ it.each([
       HOSTNAME: `night-29000000-${job - 1}`,
     }),
   ],
-])(
-  'the %s example runs four shards and merges them',
-  async (_, file, [part = '', report = ''], variablesOf) => {
-    expect(file?.parsed).toBeTypeOf('object');
-    const paste = async (command: string, variables: Record<string, string>) => {
-      const here = command
-        .replaceAll('/results', 'results')
-        .replace('$' + '{{ matrix.shard }}', '$JOB')
-        .replace(/--seeds.20/, '--seeds 4');
-      const words = execFileSync('sh', ['-c', `printf '%s\\n' ${here}`], {
-        cwd: folder,
-        encoding: 'utf8',
-        env: { ...process.env, ...variables },
-      });
-      return runCli(folder, words.trimEnd().split('\n').slice(2), variables);
-    };
-    for (const job of jobs) {
-      expect(await paste(part, variablesOf(job))).toMatchObject({ code: 0 });
-      // GitHub downloads each artifact into a folder with the artifact's name.
-      if (!existsSync(join(folder, 'shard'))) continue;
-      mkdirSync(join(folder, 'shards'), { recursive: true });
-      renameSync(join(folder, 'shard'), join(folder, 'shards', `shard-${job}`));
-    }
-    const merged = await paste(report, variablesOf(1));
-    const where = /--results (\S+)/.exec(report)?.[1]?.replace('/results/$JOB', 'results/night-29000000') ?? '';
-    const { findings, missing } = readSuite(join(folder, where), 'findings');
-    expect({ code: merged.code, missing }).toEqual({ code: 0, missing: undefined });
-    expect(findings.find(({ skipped }) => skipped === undefined)?.tests[0]?.tried).toBeGreaterThanOrEqual(4);
-  },
-  120_000,
-);
+])('the %s example runs four shards and merges them', async (_, file, [part = '', report = ''], variablesOf) => {
+  expect(file?.parsed).toBeTypeOf('object');
+  const paste = async (command: string, variables: Record<string, string>) => {
+    const here = command
+      .replaceAll('/results', 'results')
+      .replace('$' + '{{ matrix.shard }}', '$JOB')
+      .replace(/--seeds.20/, '--seeds 4');
+    const words = execFileSync('sh', ['-c', `printf '%s\\n' ${here}`], {
+      cwd: folder,
+      encoding: 'utf8',
+      env: { ...process.env, ...variables },
+    });
+    return runCli(folder, words.trimEnd().split('\n').slice(2), variables);
+  };
+  for (const job of jobs) {
+    expect(await paste(part, variablesOf(job))).toMatchObject({ code: 0 });
+    // GitHub downloads each artifact into a folder with the artifact's name.
+    if (!existsSync(join(folder, 'shard'))) continue;
+    mkdirSync(join(folder, 'shards'), { recursive: true });
+    renameSync(join(folder, 'shard'), join(folder, 'shards', `shard-${job}`));
+  }
+  const merged = await paste(report, variablesOf(1));
+  const where = /--results (\S+)/.exec(report)?.[1]?.replace('/results/$JOB', 'results/night-29000000') ?? '';
+  const { findings, missing } = readSuite(join(folder, where), 'findings');
+  expect({ code: merged.code, missing }).toEqual({ code: 0, missing: undefined });
+  expect(findings.find(({ skipped }) => skipped === undefined)?.tests[0]?.tried).toBeGreaterThanOrEqual(4);
+});

@@ -34,7 +34,9 @@ it.each(['shop', 'payouts', 'tickets'])('the config file of %s loads', async (ex
   expect(await targetsIn(join(root, 'examples', example))).toEqual([example]);
 });
 
-it("the guide's examples and the config file from `new --compose` load and have no type errors", async () => {
+it("the guide's examples and the config file from `new --compose` load and have no type errors", {
+  tags: 'release',
+}, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'pitchpole-guide-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   mkdirSync(join(folder, 'node_modules'));

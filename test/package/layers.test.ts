@@ -155,7 +155,7 @@ describe('the lint rules', () => {
     for (const { category, location } of diagnosticsIn(stdout)) {
       found.set(location.path, [...(found.get(location.path) ?? []), category]);
     }
-  }, 60_000);
+  });
 
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 

@@ -2,6 +2,7 @@
  * Installs the package into an empty folder, from its tarball. The CLI must run there, and every subpath
  * must be importable with its types.
  */
+
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,6 +11,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { exported, inside, install } from '../testing/install.ts';
 import { writeOwnMechanism } from '../testing/own-mechanism.ts';
 import { root } from '../testing/program.ts';
+import { sampleOf } from '../testing/sample.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-pack-'));
 const installed = join(folder, 'from-tarball');
@@ -87,10 +89,12 @@ describe('from its own tarball, without any install script', () => {
     expect(inside(installed, 'node', 'names.mjs')).toBe('function\n'.repeat(lines.length));
   });
 
-  it.each([
-    ['node16', 'node16'],
-    ['esnext', 'bundler'],
-  ])('has types with module %s and moduleResolution %s', (module, resolution) => {
+  it.each(
+    sampleOf([
+      ['node16', 'node16'],
+      ['esnext', 'bundler'],
+    ]),
+  )('has types with module %s and moduleResolution %s', (module, resolution) => {
     const lines = Object.entries(exported).map(
       // Without types, the import would be `any` and the multiplication would compile.
       ([name, item]) =>
@@ -116,7 +120,9 @@ describe('from its own tarball, without any install script', () => {
     expect(inside(installed, 'node', 'workers.mjs')).toBe('valid 40\ninvalid [43]\n');
   });
 
-  it('a TypeScript config file can import every subpath in the CLI, in containers and under mutation', () => {
+  it('a TypeScript config file can import every subpath in the CLI, in containers and under mutation', {
+    tags: 'release',
+  }, () => {
     const imports = Object.entries(exported).map(([name, item]) => `import { ${item} } from '${name}';\n`);
     const count = `[${Object.values(exported)}].filter((item: unknown) => typeof item === 'function').length`;
     // Outside the project, so that only pitchpole's own resolution can find the package.
@@ -139,7 +145,7 @@ describe('from its own tarball, without any install script', () => {
     expect(inside(installed, 'node', 'subpaths.mjs')).toBe(`${imports.length}\n`.repeat(2));
   });
 
-  it('every built-in mechanism can be bundled for mutation, and loaded', () => {
+  it('every built-in mechanism can be bundled for mutation, and loaded', { tags: 'release' }, () => {
     const lines = [
       `import { readdirSync, writeFileSync } from 'node:fs';`,
       `import { bundle, ownFolder } from './node_modules/pitchpole/dist/harness/mutate/build.js';`,
@@ -153,7 +159,7 @@ describe('from its own tarball, without any install script', () => {
     expect(Number(inside(installed, 'node', 'mutable.mjs'))).toBeGreaterThan(20);
   });
 
-  it("a user's mechanism runs, and is bundled for containers", () => {
+  it("a user's mechanism runs, and is bundled for containers", { tags: 'release' }, () => {
     const project = join(installed, 'own');
     mkdirSync(project);
     writeOwnMechanism(project);
@@ -171,7 +177,7 @@ describe('from its own tarball, without any install script', () => {
   });
 });
 
-it('porcupine-ts and elle-ts can be installed without pitchpole', () => {
+it('porcupine-ts and elle-ts can be installed without pitchpole', { tags: 'release' }, () => {
   const packages = [pack('--workspace', 'porcupine-ts'), pack('--workspace', 'elle-ts')];
   const alone = join(folder, 'checkers');
   install(alone, ...packages.map(({ filename }) => `../${filename}`));

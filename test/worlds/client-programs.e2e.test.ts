@@ -19,7 +19,7 @@ test('Python, one process per client: a correct store passes and a stale one fai
   expect((await runRegister(client, { stale: true })).valid).toBe('invalid');
 });
 
-test('Java, one process for all clients', async ({ skip }) => {
+test('Java, one process for all clients', { tags: 'release' }, async ({ skip }) => {
   if (spawnSync('javac', ['-version']).status !== 0) skip('no JDK is installed');
   const client = clientProgram(['java', join(examples, 'Client.java')], { shared: true });
   const { outcomes, ...good } = await runRegister(client);

@@ -1,15 +1,17 @@
 // Compares the search with an enumeration of all simple cycles on small random graphs. Every reported cycle must exist
 // and be named correctly, and every existing type must be reported or implied. The exception is that G0 or G1c may mask
 // G-nonadjacent and G2, because they rule out the same models and more.
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { sampled } from '../../../test/testing/sample.ts';
 import { cycleName, cycleType, GNonadjacent, impliedTypes, kinds } from './classify.ts';
 import { cyclic, stronglyConnected } from './components.ts';
 import { addEdge, collectEdges, type Edges, process, realtime, rw, through, toGraph, wr, ww } from './graph.ts';
 import { makeHub, overwriteByAll } from './hubs.ts';
 import { findCycles } from './search.ts';
 
-const numRuns = Number(globalThis.process.env.PORCUPINE_RUNS ?? 800);
+const numRuns = Number(globalThis.process.env.PORCUPINE_RUNS ?? sampled(800));
 const size = 6;
 
 interface Arrow {

@@ -1,14 +1,16 @@
 // Histories of a simulated database that are too long for brute force. Each isolation level's guarantees must hold, the
 // anomalies that it allows must be found, and renaming or reordering must not matter. Tests that expect an anomaly use
 // fixed seeds, because a random run may have none.
+
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { sampled } from '../../../test/testing/sample.ts';
 import { checkListAppend } from './list-append.ts';
 import { checkRegister } from './register.ts';
 import { randomBelow, type Simulation, simulateLists, simulateRegisters } from './testing/database.ts';
 import type { AppendOp, Result, Step, Transaction, Value } from './types.ts';
 
-const numRuns = Number(process.env.PORCUPINE_RUNS ?? 800) / 20;
+const numRuns = Number(process.env.PORCUPINE_RUNS ?? sampled(800)) / 20;
 
 const simulation = (...isolations: Simulation['isolation'][]): fc.Arbitrary<Simulation> =>
   fc.record({

@@ -1,15 +1,17 @@
 // Compares the checker with brute force on histories of a database without isolation. It must be sound: every level
 // that it rules out is violated. For lists it must also be complete, because a list read reveals its whole past. For
 // registers it may miss a violation.
+
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { sampled } from '../../../test/testing/sample.ts';
 import { checkListAppend } from './list-append.ts';
 import { checkRegister, type RegisterOptions } from './register.ts';
 import { admits, type Level, levels } from './testing/brute-force.ts';
 import { randomBelow, type Simulation, simulateLists, simulateRegisters } from './testing/database.ts';
 import type { AppendOp, Result, Transaction } from './types.ts';
 
-const numRuns = Number(process.env.PORCUPINE_RUNS ?? 800) / 4;
+const numRuns = Number(process.env.PORCUPINE_RUNS ?? sampled(800)) / 4;
 
 const simulation = (...isolations: Simulation['isolation'][]): fc.Arbitrary<Simulation> =>
   fc.record({

@@ -1,6 +1,8 @@
 // Compares the checker with brute force on every model.
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { sampled } from '../../../test/testing/sample.ts';
 import { checkOperations } from './check.ts';
 import { queue } from './models/queue.ts';
 import { isLinearizable } from './testing/brute-force.ts';
@@ -9,7 +11,7 @@ import { histories, type Kind } from './testing/histories.ts';
 import { kinds } from './testing/kinds.ts';
 import { verifyLinearization } from './verify.ts';
 
-const runs = Number(process.env.PORCUPINE_RUNS ?? 800);
+const runs = Number(process.env.PORCUPINE_RUNS ?? sampled(800));
 
 describe.each(Object.entries(kinds))('%s', (_, kind) => {
   check(kind as Kind<unknown, unknown, unknown>);

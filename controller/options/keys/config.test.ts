@@ -98,7 +98,7 @@ test.each([
   });
 });
 
-test('every report has the warning beside a failure, also after a merge', { timeout: 60_000 }, async () => {
+test('every report has the warning beside a failure, also after a merge', async () => {
   const config = `
 const anomalies = [{ name: 'lost-write', because: 'It is gone.', operations: [] }];
 const fails = { name: 'c', check: () => ({ checker: 'c', valid: 'invalid', anomalies, summary: '' }) };

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { sampled } from '../../../test/testing/sample.ts';
 import { createRandom, type Random } from '../util/random.ts';
 import { createReader, maxRead, type Parser } from './bytes.ts';
 import { createDecoder } from './decoder.ts';
@@ -43,7 +44,7 @@ describe.each([...Object.entries({ ...transcripts, ...binaryTranscripts }), ...r
   '%s',
   (_, { turns, calls }) => {
     // A longer transcript gets fewer seeds, so that each takes about the same time.
-    const seeds = Math.min(50, 40_000 / turns.reduce((sum, [, bytes]) => sum + bytes.length, 0));
+    const seeds = sampled(Math.min(50, 40_000 / turns.reduce((sum, [, bytes]) => sum + bytes.length, 0)));
 
     test('is decoded into its calls, without logins, pings or secrets', () => {
       expect(decodeAll(turns).map(summaryOf)).toEqual(calls);

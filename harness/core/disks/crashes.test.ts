@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { sampled } from '../../../test/testing/sample.ts';
 import { createRandom } from '../util/random.ts';
 import { type Crash, crashesAt, diskAfter } from './crashes.ts';
 import { type Content, type Disk, type FileOperation, pageOf, pageSize } from './disk.ts';
@@ -79,7 +80,7 @@ function diskWith(picture: Picture): Disk {
 }
 
 describe('on random traces', () => {
-  const traces = upTo(120).map((seed) => randomTrace(createRandom(seed), 3 + (seed % 6)));
+  const traces = upTo(sampled(120)).map((seed) => randomTrace(createRandom(seed), 3 + (seed % 6)));
 
   it('the model allows exactly the disks of a brute-force kernel, and builds only such disks', () => {
     let forbidden = 0;
@@ -96,7 +97,7 @@ describe('on random traces', () => {
   });
 
   it('no disk lacks a file that was synced with its folder, whatever follows elsewhere', () => {
-    for (const seed of upTo(200)) {
+    for (const seed of upTo(sampled(200))) {
       const trace = randomTrace(createRandom(seed), 30);
       if (!('./a' in trace.cache.names)) continue;
       const synced = pictureOf(diskAfter(trace.cache, { kind: 'kill' }))['./a'];

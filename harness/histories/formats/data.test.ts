@@ -1,6 +1,8 @@
 /** Each shared history of another project gets that project's verdict, with correct evidence. */
+
 import { checkOperations, verifyLinearization } from 'pitchpole/porcupine-ts';
 import { describe, expect, it } from 'vitest';
+import { sampleOf } from '../../../test/testing/sample.ts';
 import { hasData, samples } from './testing/data-set.ts';
 
 describe.skipIf(!hasData)('other projects agree on the verdicts (needs ../shared)', () => {
@@ -9,7 +11,7 @@ describe.skipIf(!hasData)('other projects agree on the verdicts (needs ../shared
   it.each(['etcd', 'kv', 'synthetic-crash', 'knossos'])('%s', (group) => {
     const selected = all.filter((sample) => sample.group === group);
     expect(selected.length).toBeGreaterThan(5);
-    for (const { file, expected, load } of selected) {
+    for (const { file, expected, load } of sampleOf(selected, 8)) {
       const { model, operations } = load();
       const result = checkOperations(model, operations);
       expect([file, result.verdict]).toEqual([file, expected]);

@@ -1,7 +1,9 @@
 /** Compares the EDN reader with the `edn-data` library, and tests malformed input. */
+
 import { parseEDNString } from 'edn-data';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { sampled } from '../../../test/testing/sample.ts';
 import type { Json } from '../../core/model/types.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import { type Form, readForms } from './edn-reader.ts';
@@ -61,7 +63,7 @@ describe('an EDN value', () => {
       fc.property(edn, (source) => {
         expect(read(source)).toEqual(libraryRead(source));
       }),
-      { numRuns: 300 * runs },
+      { numRuns: sampled(300) * runs },
     );
   });
 

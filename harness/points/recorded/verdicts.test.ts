@@ -171,7 +171,7 @@ test('a token that the suite has signed itself, and that has expired, is named',
 });
 
 test('whenever the budget ends and whichever replays fail, no difference and no untested write is passed over', {
-  timeout: 120_000,
+  tags: 'release',
 }, async () => {
   const assess = vi.spyOn(Baselines.prototype, 'assess');
   const outcomes = new Set<string>();

@@ -206,7 +206,9 @@ test('a flow that cannot be repaired names its step and value, and the other flo
   expect(errors).toEqual([expect.stringContaining('The step `pay` answered "ignored" instead of "paid" in `state`.')]);
 });
 
-test('parallel tests that share a login and a project become one flow for each shape', async () => {
+test('parallel tests that share a login and a project become one flow for each shape', {
+  tags: 'release',
+}, async () => {
   const { flows, errors, config } = await record(tracker(), (send) => runSuite(send, 10, 2));
   expect(errors).toEqual([]);
   expect(flows.map(({ name }) => name).sort()).toEqual(['tag-a', 'tag-b']);
@@ -259,7 +261,7 @@ test('a page whose name was typed into the address is new in each run', async ()
   });
 });
 
-test('a difference is not repaired by going back to the recorded data', async () => {
+test('a difference is not repaired by going back to the recorded data', { tags: 'release' }, async () => {
   const states = new Map<unknown, string>();
   const routes: Routes = {
     'POST /doors': ({ body }) => states.set(body.name, states.get(body.name) ?? 'open') && {},

@@ -1,5 +1,7 @@
 // A model of a shop runs in virtual time, with slow and lost responses. Its bugs are the oracle for the invariants.
+
 import { describe, expect, test } from 'vitest';
+import { sampled } from '../../../test/testing/sample.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { Connection } from '../../core/model/target.ts';
 import type { Completion, Invocation, Json } from '../../core/model/types.ts';
@@ -83,7 +85,7 @@ const summaries = ({ verdicts }: Awaited<ReturnType<typeof check>>, validity: st
 
 describe('ready-made invariants', () => {
   test('a sound shop passes, although many outcomes are unknown and requests arrive late', async () => {
-    for (let seed = 0; seed < 25; seed++) {
+    for (let seed = 0; seed < sampled(25); seed++) {
       const result = await check(undefined, seed);
       expect(summaries(result, 'invalid') + summaries(result, 'unknown'), `seed ${seed}`).toBe('');
       expect(result.history.operations.filter(({ completion }) => completion.type === 'info')).not.toEqual([]);

@@ -46,7 +46,9 @@ async function shardsOf(of: number, change: Partial<SuiteOptions> = {}): Promise
 /** A quick suite that still has every status. */
 const short: Partial<SuiteOptions> = { seeds: 10, tries: 4, overrides: { duration: 1.5e9 } };
 
-test('a suite in eight shards merges into the findings of the whole suite with the same seed, and runs no seed twice', async () => {
+test('a suite in eight shards merges into the findings of the whole suite with the same seed, and runs no seed twice', {
+  tags: 'release',
+}, async () => {
   const whole = await suite([...patterns], short);
   const shards = await shardsOf(8, short);
   const merged = mergeShards(shards.toReversed(), { id: 'merged' });
@@ -62,7 +64,7 @@ test('a suite in eight shards merges into the findings of the whole suite with t
     expect(flaws.reduce((sum, { evidence }) => sum + (evidence?.verified.tried ?? 0), 0)).toBe(10);
     expect(flaws.filter(ranBuggy)).toHaveLength(1);
   }
-}, 120_000);
+});
 
 test('a missing shard is named, and its tests are inconclusive', async () => {
   const [first, second, third] = await shardsOf(3, short);

@@ -62,11 +62,11 @@ describe('a guided suite', () => {
     expect(`${lines.join('\n')}\n`).toBe(readFileSync(file, 'utf8'));
   });
 
-  test('does the same runs with any number of threads', async () => {
+  test('does the same runs with any number of threads', { tags: 'release' }, async () => {
     expect(comparable(await guidedSuite({ workers: 2 }))).toEqual(comparable(await guidedSuite()));
   });
 
-  test('does the same runs when it is interrupted and resumed', async () => {
+  test('does the same runs when it is interrupted and resumed', { tags: 'release' }, async () => {
     const whole = await guidedSuite();
     const controller = new AbortController();
     await guidedSuite({ signal: controller.signal, progress: ({ all }) => all.done >= 70 && controller.abort() });

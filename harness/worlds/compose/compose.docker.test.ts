@@ -202,7 +202,9 @@ volumes: { words: {}, wal: {}, tables: {} }
   }
 });
 
-test('restart policies apply at start-up and during the run, but not while a fault holds the node down', async () => {
+test('restart policies apply at start-up and during the run, but not while a fault holds the node down', {
+  tags: 'release',
+}, async () => {
   const folder = project(`
 services:
   worker: { <<: *app, restart: unless-stopped, environment: [NEEDS=/shared/ready], volumes: ["shared:/shared"] }
@@ -235,7 +237,7 @@ volumes: { shared: {} }
   }
 });
 
-test('a hardened container gets its restrictions, and faults still work on it', async () => {
+test('a hardened container gets its restrictions, and faults still work on it', { tags: 'release' }, async () => {
   const folder = project(`
 services:
   api: { <<: *app }
@@ -289,7 +291,7 @@ test('a limit that the engine cannot grant is refused by name', async () => {
   await expect(start(folder, ['db'])).rejects.toThrow('cannot apply the `ulimits`');
 });
 
-test('hooks run around starts and stops, and `volumes_from` shows what they wrote', async () => {
+test('hooks run around starts and stops, and `volumes_from` shows what they wrote', { tags: 'release' }, async () => {
   const folder = project(`
 services:
   api:
@@ -306,7 +308,7 @@ services:
   expect(await sh('reader', 'cat /state/log; echo > /state/log')).toMatch(/^up\ndown\nup\n.*Read-only/);
 });
 
-test('start-up accepts a one-off task and an unused port, and reports a crash loop', async () => {
+test('start-up accepts a one-off task and an unused port, and reports a crash loop', { tags: 'release' }, async () => {
   const folder = project(`
 services:
   api:

@@ -2,8 +2,10 @@
  * Compares what pitchpole asks the engine to create with the raw output of `docker compose config`, for each project in
  * test/worlds/compose and for both ways of reading it. The expected values are derived here, without pitchpole's own code.
  */
+
 import { execFileSync } from 'node:child_process';
 import { afterEach, describe, expect, test, vi } from 'vitest';
+import { sampleOf } from '../../../test/testing/sample.ts';
 import type { SystemContainer } from '../../core/model/stack/container.ts';
 import { limitsOf } from '../docker/engine/resources.ts';
 import { containerOptions } from '../docker/nodes/container-options.ts';
@@ -227,7 +229,7 @@ describe.skipIf(!hasCompose('the comparison of deployments with Docker Compose')
     expect(deployable.filter(({ name }) => !name.startsWith('needs-compose')).length).toBeGreaterThanOrEqual(30);
   });
 
-  test.each(deployable)('$name is deployed as Compose describes it', (fixture) => {
+  test.each(sampleOf(deployable, 8))('$name is deployed as Compose describes it', (fixture) => {
     const project = composeConfig(fixture);
     const services = Object.keys(project.services).filter((name) => replicasOf(project.services[name]) > 0);
     const wanted = Object.fromEntries(

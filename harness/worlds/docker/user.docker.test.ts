@@ -14,6 +14,7 @@ const wallAgainstMonotonic = (): number => Date.now() - Number(process.hrtime.bi
 /** Only root can switch users. A non-root user covers this case by running the rest of the suite. */
 test.skipIf(process.getuid?.() !== 0)(
   'a non-root user with access to the engine can inject and heal faults',
+  { tags: 'release' },
   async () => {
     const engine = connectEngine();
     await baseImage({ engine });

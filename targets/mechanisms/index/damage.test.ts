@@ -43,7 +43,7 @@ function withFlippedBits(files: Files, flips: readonly (readonly [file: string, 
   return copy;
 }
 
-test('a single flipped bit at any position loses no data', () => {
+test('a single flipped bit at any position loses no data', { tags: 'release' }, () => {
   const { files, expected } = populatedTable();
   expect((field(expected, 'value') as readonly Json[]).length).toBeGreaterThan(20);
   for (const [file, bytes] of files)

@@ -8,11 +8,12 @@ import type { Flaw, Target } from '../../../harness/core/model/target.ts';
 import { testOf } from '../../../harness/core/test/test.ts';
 import { runOnce } from '../../../harness/run/run.ts';
 import { scenarioOf, settingsOf } from '../../../harness/run/run-config.ts';
+import { isSample, sampleOf } from '../../../test/testing/sample.ts';
 import { nemeses, workloads } from '../../catalogue.ts';
 
 export function provePatterns(target: Target, seeds: readonly number[]): void {
   const all = target.patterns.flatMap((pattern) =>
-    [...pattern.flaws, ...(pattern.controls ?? []).map(flawOf)].map((flaw) => ({ pattern, flaw })),
+    sampleOf([...pattern.flaws, ...(pattern.controls ?? []).map(flawOf)]).map((flaw) => ({ pattern, flaw })),
   );
   const run = (flaw: Flaw, pattern: (typeof all)[number]['pattern'], variant: 'flawed' | 'fixed', seed: number) => {
     const scenario = scenarioOf(flaw, 'sim');
@@ -34,7 +35,7 @@ export function provePatterns(target: Target, seeds: readonly number[]): void {
   describe.each(all.map((entry) => ({ ...entry, name: `${entry.pattern.id} ${entry.flaw.name}` })))(
     '$name',
     ({ pattern, flaw }) => {
-      test.each(seeds)('the fixed variant passes on seed %i', async (seed) => {
+      test.each(sampleOf(seeds))('the fixed variant passes on seed %i', async (seed) => {
         const { valid, doubts, verdicts, history } = await run(flaw, pattern, 'fixed', seed);
         expect(verdicts.filter((verdict) => verdict.valid !== 'valid')).toEqual([]);
         expect({ valid, doubts }).toEqual({ valid: 'valid', doubts: [] });
@@ -49,6 +50,7 @@ export function provePatterns(target: Target, seeds: readonly number[]): void {
           if (valid !== 'invalid') continue;
           detected.push(...anomalies);
           if (flaw.signal !== undefined) expect(flaw.signal.fires(history)).toBeDefined();
+          if (isSample && flaw.expect.some((name) => detected.includes(name))) break;
         }
         expect(flaw.expect.some((name) => detected.includes(name))).toBe(true);
       });

@@ -2,10 +2,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { historyOf, ok } from '../../../checkers/lib/history.fixture.ts';
 import { scenarioOf } from '../../../harness/run/run-config.ts';
+import { specification } from '../../../test/testing/shared.ts';
 import { example, type Observed, printedVSchema, questions } from './example.ts';
 import { oldKeys, oldRows } from './reshard.ts';
-
-const specification = new URL('../../../../shared/spec/mechanism-specifications.md', import.meta.url);
 
 it.skipIf(!existsSync(specification))('applies the VSchema as it is printed (needs ../shared)', () => {
   const [, printed = ''] = /# VSchema configuration\n(.*?)\n\n/s.exec(readFileSync(specification, 'utf8')) ?? [];

@@ -57,41 +57,37 @@ async function inProcess(command: string, folder: string, variables: Variables) 
 test.each([
   ['GitHub', onGithub, ['step.md', 'report/index.html']],
   ['GitLab', onGitlab, ['report/index.html']],
-])(
-  "the guide's job for %s names what changed in five nights",
-  async (_, execute, files) => {
-    restoreRun('1f1cbc9', scratch);
-    const caches = new Map([['nights-main', join(scratch, 'runs')]]);
-    const mornings: Morning[] = [];
-    for (const night of [1, 2, 3, 4, 5])
-      mornings.push(await execute({ caches, night, shards: 2, checkOut: () => checkOut(night), execute: inProcess }));
-    const marks = mornings.map(({ folder }) =>
-      readSuite(join(folder, 'report'), 'findings').changes?.failures.map(({ test, change }) => `${test} ${change}`),
-    );
-    const steady = ['none still-failing', 'repaired still-failing'];
-    expect(marks).toEqual([
-      ['repaired new', 'none still-failing'],
-      ['rare new', ...steady],
-      ['rare intermittent', ...steady],
-      ['rare intermittent', ...steady],
-      ['fresh new', 'rare intermittent', 'none still-failing', 'repaired fixed'],
-    ]);
-    expect(mornings[3]?.out).toMatch(/an earlier failure is back.*back again/s);
-    const { folder, code, out } = mornings.at(-1) as Morning;
-    const read = (file: string): string => readFileSync(join(folder, file), 'utf8');
-    expect([code, out]).toEqual([1, expect.stringMatching(/✕ twice +FAIL +3 of 5 patterns passed/)]);
-    for (const report of [out, ...files.map(read)]) {
-      const words = report.replace(/(<[^<>]*>|[|:✓✕–\s])+/g, ' ');
-      expect(words).toContain('new twice/fresh stale-read');
-      expect(words).toContain('intermittent twice/rare split-brain');
-      expect(words).toContain('still failing twice/none duplicate-effect');
-      expect(words).toContain('fixed twice/repaired lost-write');
-      expect(words).toMatch(/failoverWithin slower 3[.0]* s, was 1[.0]* s/);
-    }
-    expect(/data-words="(\S+)/.exec(read('report/index.html'))?.[1]).toBe('twice/fresh');
-  },
-  120_000,
-);
+])("the guide's job for %s names what changed in five nights", { tags: 'release' }, async (_, execute, files) => {
+  restoreRun('1f1cbc9', scratch);
+  const caches = new Map([['nights-main', join(scratch, 'runs')]]);
+  const mornings: Morning[] = [];
+  for (const night of [1, 2, 3, 4, 5])
+    mornings.push(await execute({ caches, night, shards: 2, checkOut: () => checkOut(night), execute: inProcess }));
+  const marks = mornings.map(({ folder }) =>
+    readSuite(join(folder, 'report'), 'findings').changes?.failures.map(({ test, change }) => `${test} ${change}`),
+  );
+  const steady = ['none still-failing', 'repaired still-failing'];
+  expect(marks).toEqual([
+    ['repaired new', 'none still-failing'],
+    ['rare new', ...steady],
+    ['rare intermittent', ...steady],
+    ['rare intermittent', ...steady],
+    ['fresh new', 'rare intermittent', 'none still-failing', 'repaired fixed'],
+  ]);
+  expect(mornings[3]?.out).toMatch(/an earlier failure is back.*back again/s);
+  const { folder, code, out } = mornings.at(-1) as Morning;
+  const read = (file: string): string => readFileSync(join(folder, file), 'utf8');
+  expect([code, out]).toEqual([1, expect.stringMatching(/✕ twice +FAIL +3 of 5 patterns passed/)]);
+  for (const report of [out, ...files.map(read)]) {
+    const words = report.replace(/(<[^<>]*>|[|:✓✕–\s])+/g, ' ');
+    expect(words).toContain('new twice/fresh stale-read');
+    expect(words).toContain('intermittent twice/rare split-brain');
+    expect(words).toContain('still failing twice/none duplicate-effect');
+    expect(words).toContain('fixed twice/repaired lost-write');
+    expect(words).toMatch(/failoverWithin slower 3[.0]* s, was 1[.0]* s/);
+  }
+  expect(/data-words="(\S+)/.exec(read('report/index.html'))?.[1]).toBe('twice/fresh');
+});
 
 test.each(['e7ee2eb', '34a9c90', '1f1cbc9', 'df2d2cfd'])('a run that %s stored can be a night', (commit) => {
   const suite = readSuite(restoreRun(commit, scratch), 'findings');

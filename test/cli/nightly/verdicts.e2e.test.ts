@@ -1,4 +1,5 @@
 /** Every selected service ends with a verdict, whatever happens to another one or to the job. */
+
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -8,6 +9,7 @@ import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { tinyConfig } from '../../../cli/testing/tiny-config.ts';
 import { linkPackage } from '../../docs/guides/project.ts';
 import { run } from '../../testing/program.ts';
+import { sampleOf } from '../../testing/sample.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-verdicts-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -68,7 +70,9 @@ const read = (file: string): string => readFileSync(join(folder, file), 'utf8');
 const outcomesIn = (results: string): string[] =>
   JSON.parse(read(`${results}/result.json`)).findings.map(({ outcome }: { outcome: string }) => outcome);
 
-test('a service that was not tested is named with the reason, and the job is not green', async () => {
+test('a service that was not tested is named with the reason, and the job is not green', {
+  tags: 'release',
+}, async () => {
   const { code, out, err } = await runServices('good limited slow', 'run --budget 60s --results skipped');
   expect([code, outcomesIn('skipped')]).toEqual([2, ['PASS', 'SKIPPED', 'SKIPPED']]);
   for (const report of [out, err, read('skipped/summary.md'), read('skipped/index.html')])
@@ -92,34 +96,38 @@ test.each([
   ['http404', 64],
   ['http500', 70],
   ['limited limited2', 64],
-])('%s alone exits with %d', async (service, code) => {
+])('%s alone exits with %d', { tags: 'release' }, async (service, code) => {
   expect((await runServices(service, 'run')).code).toBe(code);
 });
 
-test('a named service that a filter leaves out is not tested', async () => {
+test('a named service that a filter leaves out is not tested', { tags: 'release' }, async () => {
   const { code, out } = await runServices('good eager', 'run good eager --grep good');
   expect([code, out]).toEqual([2, expect.stringMatching(/eager was not tested.*--grep good/)]);
 });
 
-test('any shard keeps the log of a failed start, and the merged report points to its own copy', async () => {
+test('any shard keeps the log of a failed start, and the merged report points to its own copy', {
+  tags: 'release',
+}, async () => {
   await runServices('dead', 'run --seeds 2 --shard 2/2 --results second');
   const { out } = await runServices('dead', 'merge second --results logs');
   expect(read(/Its log is \S+\/(logs\/\S+\.log)/.exec(out)?.[1] ?? '')).toContain('from the target');
 });
 
-test('a looser promise is no fix', async () => {
+test('a looser promise is no fix', { tags: 'release' }, async () => {
   writeFileSync(join(folder, 'loose.config.ts'), files['pitchpole.config.ts'].replace('attempts: 2', 'attempts: 3'));
   await runServices('eager', 'run --nights nights');
   const { code, out } = await runServices('eager', 'run --nights nights --config loose.config.ts');
   expect([code, out]).toEqual([0, expect.stringContaining('not retested')]);
 });
 
-test('a mistyped flag is refused, also for several services', async () => {
+test('a mistyped flag is refused, also for several services', { tags: 'release' }, async () => {
   const { code, err } = await runServices('good eager', 'run --config flows.config.ts --action biy');
   expect([code, err]).toEqual([64, expect.stringContaining('there is no action `biy`')]);
 });
 
-test('a failure is explained once, and merge keeps its shrunk run and what a shard did not test', async () => {
+test('a failure is explained once, and merge keeps its shrunk run and what a shard did not test', {
+  tags: 'release',
+}, async () => {
   const { out } = await runServices('good eager', 'run --seeds 2 --shard 1/2 --results shards/1', 'good');
   expect(out.match(/Retry storm: /g)).toHaveLength(1);
   await runServices('good eager', 'run --seeds 2 --shard 2/2 --results shards/2');
@@ -133,11 +141,13 @@ test('a failure is explained once, and merge keeps its shrunk run and what a sha
   });
 });
 
-test.each([
-  ['SIGTERM', 'npx', 'sh'],
-  ['SIGKILL', 'npx', 'sh'],
-  ['SIGINT', 'the group', 'bash'],
-])('%s to %s leaves a report', async (signal, receiver, shell) => {
+test.each(
+  sampleOf([
+    ['SIGTERM', 'npx', 'sh'],
+    ['SIGKILL', 'npx', 'sh'],
+    ['SIGINT', 'the group', 'bash'],
+  ]),
+)('%s to %s leaves a report', async (signal, receiver, shell) => {
   const words = `--script-shell=${shell} pitchpole run mine/good --config tiny.config.ts --seeds 1000000 -j 1 --results ${signal}`;
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('npm_')));
   const child = spawn('npx', words.split(' '), {
@@ -156,7 +166,9 @@ test.each([
   expect(read(`${signal}/index.html`)).toContain('Interrupted: these are');
 });
 
-test('a downloaded report of an error is replaced without its hidden manifest, but a changed log is not', async () => {
+test('a downloaded report of an error is replaced without its hidden manifest, but a changed log is not', {
+  tags: 'release',
+}, async () => {
   await runServices('dead', 'run --shard 1/1 --results dead-shard');
   await runServices('dead', 'merge dead-shard --results downloaded');
   const report = join(folder, 'downloaded');

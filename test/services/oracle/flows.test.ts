@@ -2,9 +2,7 @@ import { expect, test } from 'vitest';
 import { tryPoints } from '../serial/try-points.ts';
 import { cartsOf, flowDesignOf } from './flows.ts';
 
-test('a race and a half-done request are found without an invariant, and a named point forces each', {
-  timeout: 120_000,
-}, async () => {
+test('a race and a half-done request are found without an invariant, and a named point forces each', async () => {
   const target = cartsOf({ ...flowDesignOf(0), add: 'unguarded', pay: 'marked-first', pollMs: 4000 });
   const race = await tryPoints(target, 'races', 'sim', { named: ['buy.add/api/hold/redis:HSET/with/buy.add'] });
   expect(race.anomalies).toMatchObject([
@@ -20,14 +18,14 @@ test('a race and a half-done request are found without an invariant, and a named
   expect([ids, sweep.points.map(({ outcome }) => outcome)]).toEqual([['partial-effect/buy.pay/api'], ['PASS', 'FAIL']]);
 });
 
-test('a refusal that only an overlap causes passes, and is noted', { timeout: 120_000 }, async () => {
+test('a refusal that only an overlap causes passes, and is noted', async () => {
   const target = cartsOf({ ...flowDesignOf(0), add: 'optimistic' });
   const { ids, sweep } = await tryPoints(target, 'races', 'sim', { actions: ['buy.add'] });
   expect(ids).toEqual([]);
   expect(sweep.notes).toContainEqual(expect.stringMatching(/^`buy\.add` was refused without harm.*409/));
 });
 
-test('a finding is announced before the next point, and an interruption keeps it', { timeout: 120_000 }, async () => {
+test('a finding is announced before the next point, and an interruption keeps it', async () => {
   const stop = new AbortController();
   const options = { actions: ['buy.add'], found: () => stop.abort() };
   const { interrupted, ids, sweep } = await tryPoints(cartsOf(flowDesignOf(0)), 'races', 'sim', options, stop.signal);

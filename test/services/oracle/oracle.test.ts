@@ -1,10 +1,12 @@
 import { expect, test } from 'vitest';
+import { isSample, sampled } from '../../testing/sample.ts';
 import { compareAll, explain, inconclusiveLimit, inconclusiveShare, isWrong } from './compare.ts';
 import { seedsPerRound } from './design.ts';
 
-test('a generated service with each defect, and as many without one, get the right verdicts', async () => {
-  const all = await compareAll(seedsPerRound);
+test('generated services with a defect, and as many without one, get the right verdicts', async () => {
+  const all = await compareAll(sampled(seedsPerRound, 6));
   expect(all.filter(isWrong).map(explain)).toEqual([]);
-  // In so small a sample, two runs are already more than the limit.
-  expect(inconclusiveShare(all)).toBeLessThan(3 * inconclusiveLimit);
-}, 300_000);
+  expect(inconclusiveShare(all)).toBeLessThan(0.5);
+  // Even in a whole round, two runs are already more than the limit.
+  if (!isSample) expect(inconclusiveShare(all)).toBeLessThan(3 * inconclusiveLimit);
+});

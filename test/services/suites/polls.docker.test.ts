@@ -1,9 +1,7 @@
 import { expect, test } from 'vitest';
 import { runPolls } from './polls.ts';
 
-test('the first point of an unchanged suite finds a lost update, and no file has its secrets', {
-  timeout: 240_000,
-}, async () => {
+test('the first point of an unchanged suite finds a lost update, and no file has its secrets', async () => {
   const { code, out, err, anomalies, stored } = await runPolls(['polls/races', '--points', '1'], { BUG: '1' });
   expect(
     anomalies.map(({ id, name }) => [id, name]),

@@ -5,10 +5,11 @@ import { hookFault, hookOutcomeNote } from '../../../harness/core/model/steps.ts
 import type { Fault, Json, NodeEvent } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { createRandom } from '../../../harness/core/util/random.ts';
+import { sampled } from '../../../test/testing/sample.ts';
 import type { Given } from './definition.ts';
 import { checkWithProof } from './proofs.fixture.ts';
 
-export const seeds = Array.from({ length: 25 }, (_, position) => position + 1);
+export const seeds = Array.from({ length: sampled(25) }, (_, position) => position + 1);
 
 export const givenOf = <Promises>(promises: Promises, ...functions: readonly string[]): Given<Promises> =>
   ({ promises, service: { scenario: {} }, has: (name: string) => functions.includes(name) }) as Given<Promises>;

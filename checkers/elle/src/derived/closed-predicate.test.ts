@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { sampled } from '../../../../test/testing/sample.ts';
 import type { Key, Transaction, Value } from '../types.ts';
 import { checkClosedPredicate } from './closed-predicate.ts';
 import { matches, type Predicate, type PredicateOp } from './closed-universe.ts';
@@ -279,7 +280,7 @@ describe('against brute force', () => {
 
   it('never rejects a serializable history, and rejects many others', () => {
     const seen = { explained: 0, rejected: 0 };
-    const numRuns = Number(process.env.PORCUPINE_RUNS ?? 800) / 4;
+    const numRuns = Number(process.env.PORCUPINE_RUNS ?? sampled(800)) / 4;
     fc.assert(
       fc.property(drawn, ({ transactions, runs, torn }) => {
         const history = play(transactions, runs, torn);

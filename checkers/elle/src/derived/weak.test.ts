@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { sampled } from '../../../../test/testing/sample.ts';
 import { ruledOut } from '../consistency/models.ts';
 import { admits } from '../testing/brute-force.ts';
 import { oracle } from '../testing/weak-oracle.ts';
@@ -176,7 +177,7 @@ function materialize(
 }
 
 describe('against every order of the committed transactions', () => {
-  const numRuns = Number(process.env.PORCUPINE_RUNS ?? 800) / 4;
+  const numRuns = Number(process.env.PORCUPINE_RUNS ?? sampled(800)) / 4;
   it.each(levels)('%s agrees with its definition', (level) => {
     const seen = { valid: 0, invalid: 0 };
     fc.assert(

@@ -1,13 +1,15 @@
 // Compares the fast paths of the queue, the stack and the priority queue with brute force, or with the search on long
 // histories. Linearizations are replayed, and cores are checked by brute force.
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { sampled } from '../../../../test/testing/sample.ts';
 import { checkOperations, type Operation, verifyLinearization } from '../index.ts';
 import { isLinearizable } from '../testing/brute-force.ts';
 import { type Collection, collections, linearizableHistories, mutated, scattered } from '../testing/collections.ts';
 import type { Decision } from '../types.ts';
 
-const scale = Number(process.env.PORCUPINE_RUNS ?? 800) / 800;
+const scale = Number(process.env.PORCUPINE_RUNS ?? sampled(800)) / 800;
 const numRuns = (runs: number): number => Math.max(20, Math.round(runs * scale));
 
 type History = Operation<unknown, number | null>[];

@@ -1,7 +1,9 @@
 // Compares the decisions for registers, counters, logs and sets with brute force and with the search, including their
 // linearizations and cores. If values repeat, a decision may be `undefined`.
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { sampled } from '../../../../test/testing/sample.ts';
 import { checkOperations } from '../check.ts';
 import { checkDecision, checkOrder } from '../testing/decisions.ts';
 import { histories, type Kind } from '../testing/histories.ts';
@@ -9,7 +11,7 @@ import { decidableKinds } from '../testing/kinds-cells.ts';
 import { mutated } from '../testing/mutations.ts';
 import type { Model, Operation } from '../types.ts';
 
-const runs = Number(process.env.PORCUPINE_RUNS ?? 300);
+const runs = Number(process.env.PORCUPINE_RUNS ?? sampled(300));
 /** The maximum length of the long histories. With 300 operations and 5,000 runs, the test takes ten minutes. */
 const length = Number(process.env.PORCUPINE_LENGTH ?? 30);
 

@@ -1,7 +1,9 @@
 // Checks that cores are non-linearizable and minimal, using two oracles. The first is plain brute force, which treats a
 // forgotten operation as a lost one called before all others. The second is `verifyCore`, which this also tests.
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { sampled } from '../../../../test/testing/sample.ts';
 import { checkOperations } from '../check.ts';
 import { register } from '../models/register.ts';
 import { isLinearizable } from '../testing/brute-force.ts';
@@ -11,7 +13,7 @@ import type { Model, Operation } from '../types.ts';
 import { verifyCore } from '../verify-core.ts';
 import { minimalCore } from './core.ts';
 
-const runs = Number(process.env.PORCUPINE_RUNS ?? 800) / 25;
+const runs = Number(process.env.PORCUPINE_RUNS ?? sampled(800)) / 25;
 
 describe.each(Object.entries(kinds))('%s', (_, kind) => {
   cores(kind as Kind<unknown, unknown, unknown>);

@@ -1,7 +1,9 @@
 // Counterexamples for verdicts from `Model.decide`. Short histories call it directly, because `checkOperations` may use
 // the search first. Long histories check that the explanation is as fast as the decision.
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { sampled } from '../../../../test/testing/sample.ts';
 import { checkOperations } from '../check.ts';
 import { type QueueInput, queue } from '../models/queue.ts';
 import { type RegisterInput, register } from '../models/register.ts';
@@ -12,7 +14,7 @@ import type { Model, Operation } from '../types.ts';
 import { verifyCore } from '../verify-core.ts';
 import { explainDecision } from './explain.ts';
 
-const runs = Number(process.env.PORCUPINE_RUNS ?? 800) / 16;
+const runs = Number(process.env.PORCUPINE_RUNS ?? sampled(800)) / 10;
 
 const deciding = Object.entries(kinds).filter(([, { model }]) => (model as Model<unknown, unknown, unknown>).decide);
 

@@ -1,7 +1,9 @@
 // The relaxed search and the saturation scan must never report a false violation. They are most at risk on histories
 // with many lost operations and unobserved outputs.
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { sampled } from '../../../../test/testing/sample.ts';
 import { type CasRegisterInput, casRegister } from '../models/cas-register.ts';
 import { isLinearizable } from '../testing/brute-force.ts';
 import type { Operation } from '../types.ts';
@@ -38,7 +40,7 @@ const operation: fc.Arbitrary<Asked> = fc
     ...(isLost || !isSeen || entry.action === 'write' ? {} : { output: entry.action === 'read' ? read : swapped }),
   }));
 
-const runs = 20 * Number(process.env.PORCUPINE_RUNS ?? 50);
+const runs = 20 * Number(process.env.PORCUPINE_RUNS ?? sampled(50));
 
 describe.each([
   ['a failed compare-and-set saw another value', 'observation'],

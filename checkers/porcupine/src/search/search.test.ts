@@ -3,6 +3,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { sampled } from '../../../../test/testing/sample.ts';
 import { checkOperations } from '../check.ts';
 import { casRegister, counter, register } from '../index.ts';
 import { histories, type Kind } from '../testing/histories.ts';
@@ -58,7 +59,7 @@ function agree<S, I, O>(kind: Kind<S, I, O>): void {
         const decided = new Set(verdicts.filter((verdict) => verdict !== undefined));
         expect(decided.size).toBeLessThanOrEqual(1);
       }),
-      { numRuns: 250 },
+      { numRuns: sampled(250) },
     );
   });
 }
@@ -158,7 +159,7 @@ describe('transformations that preserve the verdict', () => {
         const given = operations as Operation[];
         holds(checkOperations(model, given).verdict, checkOperations(model, change(given)).verdict);
       }),
-      { numRuns: 400 },
+      { numRuns: sampled(400) },
     );
   const same = (before: string, after: string): void => expect(after).toBe(before);
 

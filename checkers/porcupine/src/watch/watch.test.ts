@@ -1,7 +1,9 @@
 // Compares the watcher with `checkOperations` after every event. It must report a violation exactly at the first
 // non-linearizable prefix, and use bounded memory.
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { sampled } from '../../../../test/testing/sample.ts';
 import { checkOperations } from '../check.ts';
 import { register } from '../models/register.ts';
 import { histories, type Kind } from '../testing/histories.ts';
@@ -10,7 +12,7 @@ import type { Model, Operation } from '../types.ts';
 import { verifyCore } from '../verify-core.ts';
 import { type Watcher, watch } from './watch.ts';
 
-const runs = Number(process.env.PORCUPINE_RUNS ?? 800) / 25;
+const runs = Number(process.env.PORCUPINE_RUNS ?? sampled(800)) / 25;
 /** Lost enqueues can take effect in any order, so accept an unknown verdict to keep the test fast. */
 const budget = { configurations: 10_000 };
 const limits = { window: 50, configurations: 2_000 };

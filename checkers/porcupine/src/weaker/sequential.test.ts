@@ -1,6 +1,8 @@
 // Compares sequential consistency with its definition by brute force, and with linearizability, which is stronger.
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { sampled } from '../../../../test/testing/sample.ts';
 import { checkOperations } from '../check.ts';
 import { type KeyValueInput, keyValue } from '../models/key-value.ts';
 import { multiRegister } from '../models/multi-register.ts';
@@ -15,7 +17,7 @@ import { findLinearOrder } from './linear-order.ts';
 import { checkSequential, verifySequential } from './sequential.ts';
 import { buildSequentialProblem } from './sequential-search.ts';
 
-const runs = Number(process.env.PORCUPINE_RUNS ?? 200);
+const runs = Number(process.env.PORCUPINE_RUNS ?? sampled(200));
 const model = register<number>({ initial: 0 });
 type Cell = Operation<RegisterInput<number>, number>;
 const write = (process: string, value: number, call: number, returned: number | undefined = call + 1): Cell => ({

@@ -2,6 +2,7 @@
  * Loads other projects' histories from a folder next to the repository, each with its model and expected verdict. The meaning
  * of `fail` and `nil` differs between projects and is defined here.
  */
+
 import { existsSync, readFileSync } from 'node:fs';
 import {
   type CasRegisterInput,
@@ -15,11 +16,12 @@ import {
   multiRegister,
   mutex,
 } from 'pitchpole/porcupine-ts';
+import { sharedFolder } from '../../../../test/testing/shared.ts';
 import type { Json, Operation } from '../../../core/model/types.ts';
 import { detectFormat, readers } from '../detect.ts';
 
 /** Outside the repository, and absent on most machines. */
-export const dataFolder = new URL('../../../../../shared/data/', import.meta.url);
+export const dataFolder = new URL('data/', sharedFolder);
 export const hasData = existsSync(dataFolder);
 
 export interface Sample {

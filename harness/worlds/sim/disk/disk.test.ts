@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { sampled } from '../../../../test/testing/sample.ts';
 import { sectorSize } from '../../../core/faults/tear.ts';
 import { createRandom } from '../../../core/util/random.ts';
 import { diskDefaults } from '../options.ts';
@@ -127,7 +128,7 @@ describe('a power cut', () => {
 
   it('leaves each overwritten sector old, new, or new followed by old', () => {
     let torn = 0;
-    for (let seed = 0; seed < 60; seed++) {
+    for (let seed = 0; seed < sampled(60); seed++) {
       const { disk, scheduler } = create(seed);
       disk.append('f', bytes(sectorSize * 4, 1));
       sync(disk, scheduler, 'f');

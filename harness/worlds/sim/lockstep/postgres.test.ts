@@ -9,7 +9,7 @@ import { pause, restart, runClient, withServer } from './testing/session.ts';
 const query = (bed: Bed, sql: string): Promise<string[]> =>
   runClient(bed, async (machine) => (await connectPostgres(machine))(sql));
 
-describe.skipIf(lacksServers('PostgreSQL in the simulator'))('PostgreSQL in lockstep', { timeout: 120_000 }, () => {
+describe.skipIf(lacksServers('PostgreSQL in the simulator'))('PostgreSQL in lockstep', () => {
   it('gives one hash per seed, with concurrent writers and crash recovery', async () => {
     const first = await postgresHash(1);
     expect(await postgresHash(1)).toBe(first);

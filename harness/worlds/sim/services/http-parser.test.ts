@@ -52,7 +52,7 @@ test.each([
   expect(createResponseParser()(Buffer.concat([head, body]), true)?.body).toBe('[1]');
 });
 
-test('100 MB can arrive in 100,000 segments', () => {
+test('100 MB can arrive in 100,000 segments', { tags: 'release' }, () => {
   const feed = createResponseParser();
   feed(Buffer.from('HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n'), false);
   const chunk = Buffer.from(`3e8\r\n${'x'.repeat(1000)}\r\n`);

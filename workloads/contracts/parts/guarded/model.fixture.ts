@@ -7,6 +7,7 @@ import type { Fault, JsonObject, NodeEvent } from '../../../../harness/core/mode
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { createRandom, type Random } from '../../../../harness/core/util/random.ts';
 import type { ContractService } from '../../../../harness/service/contracts/contract.ts';
+import { sampled } from '../../../../test/testing/sample.ts';
 import type { Given } from '../definition.ts';
 import { checkWithProof } from '../proofs.fixture.ts';
 
@@ -27,7 +28,7 @@ export function problemsOf(rules: readonly Checker[], parts: Parts): string[] {
 
 /** Checks a property on each seed, and names the one on which it fails. */
 export function seeded(property: (random: Random) => void, seeds = 20): void {
-  for (let seed = 1; seed <= seeds; seed++) {
+  for (let seed = 1; seed <= sampled(seeds); seed++) {
     try {
       property(createRandom(seed));
     } catch (cause) {

@@ -4,11 +4,12 @@ import { type Draft, historyOf, info, names, ok } from '../../../../checkers/lib
 import type { Json, NodeId } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import type { Random } from '../../../../harness/core/util/random.ts';
+import { sampled } from '../../../../test/testing/sample.ts';
 import type { Given } from '../definition.ts';
 import { checkWithProof } from '../proofs.fixture.ts';
 
 export const threeNodes = ['n1', 'n2', 'n3'];
-export const seeds = Array.from({ length: 12 }, (_, position) => position + 1);
+export const seeds = Array.from({ length: sampled(12) }, (_, position) => position + 1);
 
 export const givenOf = <Promises>(promises: Promises): Given<Promises> =>
   ({

@@ -60,10 +60,12 @@ describe.skipIf(process.platform !== 'linux' || process.arch !== 'x64')('a runni
       for (const offset of [hour, -hour, 2_500, -2_500, 0]) {
         const wanted = BigInt(offset) * 1_000_000n;
         expect((await setClockOffset(pid, wanted)).readBack).toBe(wanted);
+        const before = { wall: Date.now(), mono: process.hrtime.bigint() };
         const seen = await ask();
-        // The response can be slow on a busy host, but the offsets are much larger.
-        expect(Math.abs(seen.wall - Date.now() - offset)).toBeLessThan(1000);
-        expect(Math.abs(Number(process.hrtime.bigint() - seen.mono))).toBeLessThan(1e9);
+        expect(seen.wall - offset).toBeGreaterThanOrEqual(before.wall);
+        expect(seen.wall - offset).toBeLessThanOrEqual(Date.now());
+        expect(seen.mono).toBeGreaterThanOrEqual(before.mono);
+        expect(seen.mono).toBeLessThanOrEqual(process.hrtime.bigint());
       }
     } finally {
       child.kill('SIGKILL');

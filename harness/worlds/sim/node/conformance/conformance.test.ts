@@ -2,12 +2,14 @@
  * Each script in `scripts` runs in the real Node.js and in the simulator, and must print the same. A script is named
  * after its module, with a hyphen for the slash. It gets a temporary folder, and may use only loopback addresses.
  */
+
 import { execFile } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { sampleOf } from '../../../../../test/testing/sample.ts';
 import { createBed } from '../../programs/testing/bed.ts';
 import { builtinModules } from '../builtins.ts';
 import { nodeProgram } from '../program.ts';
@@ -48,7 +50,7 @@ describe(`the simulated modules on Node.js ${process.version}`, () => {
     expect(Object.keys(builtinModules).filter((name) => !sources.includes(`'node:${name}'`))).toEqual([]);
   });
 
-  it.each(scripts)('print what the real ones print in %s, and repeat exactly', { timeout: 60_000 }, async (script) => {
+  it.each(sampleOf(scripts, 2))('print what the real ones print in %s, and repeat exactly', async (script) => {
     const root = realpathSync(mkdtempSync(join(tmpdir(), 'pitchpole-conformance-')));
     onTestFinished(() => rmSync(root, { recursive: true }));
     cpSync(folder, root, { recursive: true });
