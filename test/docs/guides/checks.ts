@@ -66,9 +66,16 @@ const doubleCharge = {
 
 export const checks: Readonly<Record<string, readonly Check[]>> = {
   '../../README.md': [
-    { command: 'git clone <url> pitchpole && cd pitchpole', exempt: 'The test copies this checkout instead.' },
     { command: 'npm ci && npx pitchpole run', in: '../pitchpole', shows: /\d+ PASS\b.* runs/ },
-    { command: 'npm cit', exempt: 'It installs what the tests need on the machine, and CI runs it on every commit.' },
+    { command: 'npm cit', exempt: 'test/package/node-24.release.test.ts runs it.' },
+    { command: 'PITCHPOLE_INSTALL=1 npm cit', exempt: 'It changes the machine, and CI runs it on every commit.' },
+    {
+      command: 'npx pitchpole run kv/split-brain --config examples/raft/pitchpole.config.ts',
+      in: '../pitchpole',
+      exit: 1,
+      shows: /leader-in-minority: Stale read/,
+      after: 'FIXED=1 npx pitchpole run kv/split-brain --config examples/raft/pitchpole.config.ts',
+    },
     {
       command: 'cp ../pitchpole/pitchpole-*.tgz . && npm install --save-dev ./pitchpole-*.tgz',
       before: 'cd ../pitchpole && npm pack --ignore-scripts',
@@ -79,19 +86,12 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
       before: 'git init',
       after: 'git ls-files | grep tgz',
     },
-    { command: 'npx pitchpole run -- npm test', ...findsKintosRace },
-    {
-      command: 'npx pitchpole run kv/split-brain --config examples/raft/pitchpole.config.ts',
-      in: '../pitchpole',
-      exit: 1,
-      shows: /leader-in-minority: Stale read/,
-      after: 'FIXED=1 npx pitchpole run kv/split-brain --config examples/raft/pitchpole.config.ts',
-    },
     {
       command: 'npx pitchpole new kv --implements consensus --compose compose.yaml',
       in: 'raft',
       after: 'npx pitchpole run --list | grep kv/split-brain',
     },
+    { command: 'npx pitchpole run -- npm test', ...findsKintosRace },
     {
       command: 'npx pitchpole explain consensus/split-brain',
       in: '../pitchpole',
