@@ -1,11 +1,9 @@
 /** Generated sequences cancel the calls of a limiter, a cache and a lock. Each bug shows only after a cancellation. */
 import { join } from 'node:path';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { type Contract, cache, defineService, lock, rateLimit } from '../../api/index.ts';
 import { writeProject } from '../../harness/worlds/sim/node/testing/project.ts';
 import { problemsIn } from './simulated.ts';
-
-vi.setConfig({ testTimeout: 120_000 });
 
 async function expectOf(source: string, contract: Contract, anomaly: string | undefined): Promise<void> {
   const { root, entry } = writeProject({ 'a.mjs': source });
@@ -77,4 +75,16 @@ export function release({ key, input: { owner } }) {
 }`;
   const promises = { grantsWhenFree: true, handsOverWithin: '100ms', fair: true, minWait: '3s' } as const;
   return expectOf(source, lock({ lease: 'none', survives: 'nothing', ...promises }), anomaly);
+});
+
+test('a cache that forgets a canceled load, but lets it go on, has a stampede', { tags: 'release' }, () => {
+  const source = `const entries = new Map();
+export function read({ key, signal, dependency }) {
+  if (!(entries.get(key)?.until > Date.now())) entries.set(key, { value: dependency(key), until: Date.now() + 9000 });
+  signal.onabort = () => entries.delete(key);
+  return entries.get(key).value;
+}
+export const readAndCancel = read;
+export const write = ({ key, input, dependency }) => dependency.put(key, input).then(() => entries.delete(key));`;
+  return expectOf(source, cache({ dependency: 'db', ttl: '10s', loadsPerMiss: 1 }), 'cache-stampede');
 });

@@ -5,11 +5,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 const { ms, design } = JSON.parse(process.env.SETTINGS);
 const limit = 3;
 const table = new Map();
+let requests = 0;
 
 if (design === 'polls') setInterval(() => {}, 10);
 
 const routes = {
   async request(key) {
+    requests++;
+    if (design === 'hangs once' && requests === 30) await new Promise(() => {});
     if (design === 'forgets users' && table.size >= 200) table.clear();
     const log = table.get(key) ?? [];
     const wait = Math.max(0, (log.at(-limit) ?? 0) + ms - Date.now());

@@ -111,3 +111,9 @@ test('a limiter that rejects in its body gets a hint', async () => {
   const result = await run(contracts.limiter, 'user-returns', { ms: hour, design: 'answers in the body' });
   expect(violationOf(result)).toContain('return false');
 });
+
+test('a pass is partial if a limiter leaves a request without an answer', async () => {
+  const { valid, verdicts } = await run(contracts.limiter, 'generated', { ms: hour, design: 'hangs once' });
+  expect(valid).toBe('valid');
+  expect(untestedOf(verdicts).join()).toContain('1 request got no answer');
+});

@@ -1,8 +1,10 @@
 /** Each sequence is one user. */
 
 import { isRejected } from '../../../checkers/traffic/admission.ts';
-import { formatCount } from '../../../harness/core/measure/format.ts';
+import { counted, formatCount } from '../../../harness/core/measure/format.ts';
+import { hasErrorKind } from '../../../harness/core/measure/outcomes.ts';
 import { commonestError } from '../../../harness/core/measure/serving.ts';
+import { untestedNote } from '../../../harness/core/model/steps.ts';
 import type { NodeId, Operation } from '../../../harness/core/model/types.ts';
 import type { Given } from '../parts/definition.ts';
 import { describeCancellation } from '../parts/guarded/answers.ts';
@@ -85,6 +87,12 @@ function sequences(given: Given<Promises>): Sequences<Move> {
           const failed = `${formatCount(errors.length)} failed (${commonestError(errors)})`;
           if (errors.length > maxErrorShare * operations.length)
             controls.giveUp(`${decisionsIn(history)}, but ${failed}`);
+          const unanswered = errors.filter(({ completion }) => hasErrorKind(completion, 'timeout'));
+          if (unanswered.length > 0 && drawsSituations(controls))
+            controls.note(
+              untestedNote,
+              `${counted(unanswered.length, 'request')} got no answer, although there was no fault`,
+            );
           return `${decisionsIn(history)}, and ${failed}`;
         },
       };

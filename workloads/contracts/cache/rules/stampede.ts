@@ -36,12 +36,14 @@ function kindOf(load: Load): string {
   return `${load.method} ${load.path.split('?')[0]} ${keysOf(load)} ${isAwaited}`;
 }
 
-function openAtEach(loads: readonly Load[], { key, requests, nextChange }: Timeline): Measurement[] {
+function openAtEach(loads: readonly Load[], timeline: Timeline): Measurement[] {
+  const { key, requests, nextWriteOrRemoval, cancelingUntil } = timeline;
   function sharedUntil({ startedAt, endedAt, missedAt, outcome }: Load): Nanos {
     // A retry may arrive before the stub sees that the earlier attempt was given up.
-    const end = endedAt - (outcome === 'abandoned' ? transitMargin : 0);
+    const mayBeGivenUp = outcome === 'abandoned' || cancelingUntil(endedAt) > missedAt;
+    const end = endedAt - (mayBeGivenUp ? transitMargin : 0);
     // A write makes an open load useless, so it may start another.
-    return Math.max(startedAt, Math.min(end, nextChange(missedAt)));
+    return Math.max(startedAt, Math.min(end, nextWriteOrRemoval(missedAt)));
   }
   const shared = loads.filter((load) => sharedUntil(load) > load.startedAt);
   const ends = shared.map(sharedUntil).sort((a, b) => a - b);

@@ -34,6 +34,8 @@ export interface Timeline {
   readonly requests: readonly StubExchange[];
   /** The start of the first write or removal that may take effect after this time. */
   nextChange(after: Nanos): Nanos;
+  /** The same without canceled reads. */
+  nextWriteOrRemoval(after: Nanos): Nanos;
   /** When the loads that had arrived by this time were over. */
   loadingUntil(time: Nanos): Nanos;
   /** The same for those that failed. */
@@ -100,6 +102,7 @@ function readTimelines(history: History, store: Dependency): Timeline[] {
       loads,
       requests,
       nextChange: (after) => Math.min(nextOwn(after), nextClear(after), nextCanceled(after)),
+      nextWriteOrRemoval: (after) => Math.min(nextOwn(after), nextClear(after)),
       loadingUntil: busyUntil(loads),
       failingUntil: busyUntil(loads.filter(hasFailed)),
       cancelingUntil: latestEnd(canceled),

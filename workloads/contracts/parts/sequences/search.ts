@@ -5,6 +5,7 @@ import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Checker, Verdict } from '../../../../harness/core/model/verdict.ts';
 import { groupsOf } from '../../../../harness/core/util/groups.ts';
 import { createNames } from '../keys.ts';
+import { mayBeCanceled } from './cancellation.ts';
 import type { Sequences } from './definition.ts';
 import { describeDisturbance } from './disturbance.ts';
 import type { Scale } from './draw.ts';
@@ -71,12 +72,14 @@ export async function searchSequences<Move>(
   await playAll(plainRounds(draws));
   if (drawsSituations(controls)) await playAll(crowdedRounds(draws));
   let proof = summary();
+  const canceled = soFar().operations.filter(mayBeCanceled);
+  if (canceled.length > 0) proof += `; ${counted(canceled.length, 'call')} met a cancellation`;
   // Pauses come last, because many rules hold only until the first fault.
   if (drawsSituations(controls) && search.failures.size === 0) {
     const rounds = pausedRounds(draws);
     controls.note(pausesNote, null);
     await playAll(rounds);
-    proof += `; ${formatCount(rounds.length * service.lanes)} more met a paused process`;
+    proof += `; ${formatCount(rounds.length * service.lanes)} more sequences met a paused process`;
   }
   await shrinkFailures(search, extent.scale);
   return proof;
