@@ -1,12 +1,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test, vi } from 'vitest';
+import { afterAll, expect, test } from 'vitest';
 import { holds } from './test.ts';
 
 // The first test loads the CLI and all targets.
-vi.setConfig({ testTimeout: 120_000 });
-
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-in-test-'));
 const config = join(folder, 'pitchpole.config.ts');
 writeFileSync(config, 'export default { workers: 0, seeds: 1, seed: 1 };');

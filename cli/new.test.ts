@@ -2,13 +2,11 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import { workloadTemplates } from './scaffold/templates.ts';
 import { runCli } from './testing/run-cli.ts';
 
 // The first test compiles the whole CLI.
-vi.setConfig({ testTimeout: 120_000 });
-
 let folder = '';
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'pitchpole-new-'));

@@ -24,8 +24,6 @@ import { readSuite } from '../../harness/histories/store.ts';
 import { targets } from '../../targets/catalogue.ts';
 import { readRecord, restoreRun } from './records.ts';
 
-vi.setConfig({ testTimeout: 120_000 });
-
 type Lists = Readonly<Record<string, readonly string[]>>;
 
 interface Release {

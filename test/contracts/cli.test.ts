@@ -3,14 +3,12 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test, vi } from 'vitest';
+import { afterAll, expect, test } from 'vitest';
 import { storeTemplates } from '../../cli/scaffold/stores.ts';
 import { runCli } from '../../cli/testing/run-cli.ts';
 import { contracts } from '../../workloads/contracts/index.ts';
 
 // The first test may have to compile the whole CLI.
-vi.setConfig({ testTimeout: 120_000 });
-
 const project = mkdtempSync(join(tmpdir(), 'pitchpole-contracts-'));
 afterAll(() => rmSync(project, { recursive: true }));
 

@@ -1,6 +1,6 @@
 /** Modules whose calls take as long as in production, with only the required promises. */
 import { join } from 'node:path';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import {
   bulkhead,
   type Contract,
@@ -16,8 +16,6 @@ import { writeProject } from '../../harness/worlds/sim/node/testing/project.ts';
 import { proposedIn } from '../../reports/unpromised.ts';
 import { durationText } from '../../workloads/contracts/parts/unpromised.ts';
 import { problemsIn, runsOf } from './simulated.ts';
-
-vi.setConfig({ testTimeout: 120_000 });
 
 const dependency = 'dep';
 

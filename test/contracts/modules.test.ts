@@ -1,7 +1,7 @@
 /** A Node.js module as the service: its formats, what it is handed, and its mistakes. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, expectTypeOf, test, vi } from 'vitest';
+import { expect, expectTypeOf, test } from 'vitest';
 import {
   type Contract,
   defineService,
@@ -13,8 +13,6 @@ import {
 } from '../../api/index.ts';
 import { type Files, writeProject } from '../../harness/worlds/sim/node/testing/project.ts';
 import { problemsIn } from './simulated.ts';
-
-vi.setConfig({ testTimeout: 120_000 });
 
 const promises = { algorithm: 'fixed-window', limit: 3, per: '1s', scope: 'user' } as const;
 

@@ -15,8 +15,6 @@ import { ownContainer, ownFolders } from '../../../harness/worlds/docker/nodes/o
 import { provideImages } from '../../examples/images.ts';
 import { type Stack, servers, startStack } from './stack.ts';
 
-vi.setConfig({ testTimeout: 120_000 });
-
 /** Runs the body of a request in a shell. It opens its port before it can answer. */
 const program = `
 const fs = require('node:fs');
