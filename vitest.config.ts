@@ -57,8 +57,9 @@ const isolated = [
 /** Chromium drops its open requests when a network interface appears, so `npm test` does not run this beside containers. */
 const chromium = ['reports/server/server.test.ts'];
 
+/** For the shared processes. A short-lived one would only pay for the larger heap. */
 const execArgv = [
-  // Simulated runs make much short-lived garbage, and every core already has a worker.
+  // Simulated runs make much short-lived garbage, and other processes need the other cores.
   '--min-semi-space-size=64',
   '--max-semi-space-size=128',
   '--no-parallel-scavenge',
@@ -72,9 +73,8 @@ export default defineConfig({
   plugins: [plainExports],
   test: {
     ...common,
-    // By default, Vitest leaves one core idle, which is half of a two-core machine.
-    maxWorkers: '100%',
-    execArgv,
+    // Each worker loads and optimizes the same code again, and other stages run beside these tests.
+    maxWorkers: '50%',
     projects: [
       { extends: true, test: { name: 'isolated', include: isolated, exclude } },
       { extends: true, test: { name: 'chromium', include: chromium } },
@@ -85,6 +85,7 @@ export default defineConfig({
           include: all,
           exclude: [...exclude, ...isolated, ...chromium],
           isolate: false,
+          execArgv,
           setupFiles: ['test/testing/seed-properties.ts'],
         },
       },

@@ -6,7 +6,7 @@ export default defineConfig({
   test: {
     ...common,
     include: ['test/**/*.e2e.test.ts'],
-    maxWorkers: '100%',
+    maxWorkers: '50%',
     isolate: false,
   },
 });

@@ -27,11 +27,9 @@ const phases = [
     },
   ],
   // The second lane runs one test at a time, and mostly waits for faults to pass in real time.
-  // The third lane has no timeouts, so it can use the moments in which the tests leave a core idle.
+  // The static checks have no timeouts, so they can use the moments in which the tests leave a core idle.
   [
     {
-      // These often wait for a process, so they go first, while the other lanes can use the cores.
-      e2e: (node) => vitest(node, '--config', 'vitest.e2e.config.ts', '--exclude', inChromium),
       unit: (node) => vitest(node, '--project', '!chromium'),
     },
     {
@@ -39,9 +37,18 @@ const phases = [
         (await node('scripts/container-needs.mjs')) || vitest(node, '--config', 'vitest.docker.config.ts'),
     },
     {
+      e2e: (node) => vitest(node, '--config', 'vitest.e2e.config.ts', '--exclude', inChromium),
       lint: (node) => node.whenIdle('node_modules/@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '.'),
-      // Each further thread would check the shared types again.
-      typecheck: (node) => node.whenIdle('node_modules/typescript/bin/tsc', '-p', 'tsconfig.json', '--singleThreaded'),
+      // Each further thread would check the shared types again, and the build has already emitted the declarations.
+      typecheck: (node) =>
+        node.whenIdle(
+          'node_modules/typescript/bin/tsc',
+          '-p',
+          'tsconfig.json',
+          '--singleThreaded',
+          '--declaration',
+          'false',
+        ),
       knip: (node) => node.whenIdle('node_modules/knip/bin/knip.js'),
     },
   ],

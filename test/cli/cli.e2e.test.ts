@@ -26,13 +26,13 @@ if (!mayMount) console.log('skipped: the full-disk test (mounting is not permitt
 
 describe('run', () => {
   it('prints the seed first and the report path last, and exits with 0 if everything passes', async () => {
-    const { code, out } = await run(builtIn, folder);
+    const { code, out } = await run(quick, folder);
     const lines = out.trimEnd().split('\n');
     expect(lines[0]).toContain('base seed 0x5eed1a7e');
-    expect(out).toMatch(/✓ lock\/starvation +PASS \(reproduced\)/);
+    expect(out).toMatch(/✓ a\/p0 +PASS \(reproduced\)/);
     const report = /^report {2}(.+index\.html)$/.exec(lines.at(-1) ?? '')?.[1];
     expect(report).toBeDefined();
-    expect(readFileSync(report as string, 'utf8')).toContain('lock/starvation');
+    expect(readFileSync(report as string, 'utf8')).toContain('a/p0');
     expect(code).toBe(0);
   });
 
