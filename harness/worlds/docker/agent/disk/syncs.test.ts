@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,24 +7,29 @@ import { createInterface } from 'node:readline';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { type SyncTracer, traceSyncs } from './syncs.ts';
 
-/** Opens, writes, syncs and closes named descriptors on command, and prints each result. */
+/**
+ * Opens, writes, syncs and closes named descriptors on command, and prints each result. Node.js 24 would not do: it has an io_uring, and
+ * so might have written again unseen.
+ */
 const program = `
-const fs = require('fs'); const files = {};
-require('readline').createInterface({ input: process.stdin }).on('line', (line) => {
-  const [action, name, flags] = line.split(' ');
-  try {
-    if (action === 'open') files[name] = fs.openSync(process.argv[1], fs.constants.O_CREAT | fs.constants.O_RDWR | (fs.constants[flags] ?? 0));
-    if (action === 'write') fs.writeSync(files[name], 'x');
-    if (action === 'sync') fs.fsyncSync(files[name]);
-    if (action === 'close') fs.closeSync(files[name]);
-    if (action === 'remove') fs.unlinkSync(process.argv[1]);
-    console.log('done');
-  } catch (error) { console.log(error.code); }
-});`;
+import errno, os, sys
+files = {}
+for line in sys.stdin:
+    action, *words = line.split()
+    try:
+        if action == 'open': files[words[0]] = os.open(sys.argv[1], os.O_CREAT | os.O_RDWR | sum(getattr(os, flag) for flag in words[1:]))
+        if action == 'write': os.write(files[words[0]], b'x')
+        if action == 'sync': os.fsync(files[words[0]])
+        if action == 'close': os.close(files[words[0]])
+        if action == 'remove': os.unlink(sys.argv[1])
+        print('done', flush=True)
+    except OSError as error:
+        print(errno.errorcode[error.errno], flush=True)`;
 
+const hasPython = spawnSync('python3', ['--version']).status === 0;
 const canTrace = process.platform === 'linux' && process.arch === 'x64' && process.getuid?.() === 0;
 
-describe.skipIf(!canTrace)('a process whose syncs are traced', () => {
+describe.skipIf(!canTrace || !hasPython)('a process whose syncs are traced', () => {
   let folder: string;
   let child: ChildProcess;
   let tracer: SyncTracer;
@@ -35,7 +40,7 @@ describe.skipIf(!canTrace)('a process whose syncs are traced', () => {
 
   beforeEach(async () => {
     folder = mkdtempSync(join(tmpdir(), 'pitchpole-syncs-'));
-    child = spawn(process.execPath, ['-e', program, join(folder, 'file')], { stdio: ['pipe', 'pipe', 'inherit'] });
+    child = spawn('python3', ['-c', program, join(folder, 'file')], { stdio: ['pipe', 'pipe', 'inherit'] });
     const lines = createInterface({ input: child.stdout as NodeJS.ReadableStream });
     send = async (...actions) => {
       const answers: string[] = [];
