@@ -117,7 +117,7 @@ describe('one variant alone', () => {
 });
 
 describe('workers', () => {
-  test('worker threads give the same findings and histories as the main thread', { tags: 'release' }, async () => {
+  test('worker threads give the same findings and histories as the main thread', async () => {
     const alone = await suite([named('reproduced'), named('regressed')]);
     const files = ['notebook-reproduced.unsynced.flawed.jsonl', 'notebook-reproduced.unsynced.fixed.jsonl'];
     const before = files.map((file) => readFileSync(join(folder, 'run', file), 'utf8'));

@@ -17,7 +17,7 @@ async function expectOf(source: string, contract: Contract, anomaly: string | un
 test.each([
   ['counts a canceled request', '', undefined],
   ['refunds a canceled request that it had not counted', 'log.pop();', 'over-admission'],
-])('a limiter that %s', { tags: 'release' }, (_, onCancel, anomaly) => {
+])('a limiter that %s', (_, onCancel, anomaly) => {
   const source = `import { setTimeout } from 'node:timers/promises';
 const logs = new Map();
 export async function request({ key, signal }) {
@@ -38,7 +38,7 @@ export const requestAndCancel = request;`;
 test.each([
   ['aborts a shared load', 'true', undefined],
   ['keeps the error of an aborted load', '!signal.aborted', 'cached-failure'],
-])('a cache that %s', { tags: 'release' }, (_, forgets, anomaly) => {
+])('a cache that %s', (_, forgets, anomaly) => {
   const source = `const entries = new Map();
 export function read({ key, dependency, signal }) {
   if (entries.get(key)?.until > Date.now()) return entries.get(key).value;

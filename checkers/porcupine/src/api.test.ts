@@ -1,5 +1,5 @@
 // The documented behavior beyond verdicts: ties, budgets, errors, verification, events and keys.
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
   canonicalKey,
   casRegister,
@@ -96,8 +96,12 @@ describe('budgets', () => {
   });
 
   it('enforces the time limit', () => {
+    let now = 0;
+    const clock = vi.spyOn(Date, 'now').mockImplementation(() => (now += 10));
+    onTestFinished(() => clock.mockRestore());
     const result = checkOperations(searched, hard, { budget: { milliseconds: 50 } });
     expect(result).toMatchObject({ verdict: 'unknown', reason: 'no verdict within 50 ms' });
+    expect(now).toBeLessThan(100);
   });
 
   it('finds a violation in a cheap partition that follows an expensive one', () => {
