@@ -3,7 +3,7 @@
 import { formatCount } from '../harness/core/measure/format.ts';
 import type { Finding } from '../harness/core/model/finding.ts';
 import { untestedOf } from '../harness/core/model/verdict.ts';
-import { type Sweep, stateTotals, suiteFailure, suspicionsOf } from '../harness/core/test/points.ts';
+import { type Sweep, stateTotals, suspicionsOf } from '../harness/core/test/points.ts';
 import { groupsOf } from '../harness/core/util/groups.ts';
 import { plural, sentence } from './text.ts';
 
@@ -44,21 +44,26 @@ export function skippedScenariosText(findings: readonly Finding[]): string | und
 export function coverageText(sweeps: readonly Sweep[], hasFailed: boolean): string {
   const points = sweeps.flatMap((sweep) => sweep.points);
   const decided = points.filter(({ outcome }) => outcome === 'PASS' || outcome === 'FAIL').length;
-  const notes = sweeps.flatMap((sweep) => sweep.notes);
   const suspicions = sweeps.flatMap(suspicionsOf).length;
   const untested = new Set(sweeps.flatMap(untestedRoutesOf));
   const reasons = [
     ...stateTotals(points),
     ...(sweeps.some(({ hasUnplanned }) => hasUnplanned) ? ['more were not planned'] : []),
-    ...Object.entries(suiteFailure).flatMap(([what, start]) =>
-      notes.some((note) => note.startsWith(start)) ? `the suite ${what}` : [],
-    ),
+    ...new Set(sweeps.flatMap((sweep) => suiteProblemOf(sweep) ?? [])),
     ...(untested.size > 0 ? [`${plural(untested.size, 'route')} not tested`] : []),
     ...(suspicions > 0 ? [plural(suspicions, 'suspicion')] : []),
   ];
   if (reasons.length === 0 && decided === points.length) reasons.push('other parts were left out or not compared');
   const count = `${hasFailed || decided === 0 ? 'a verdict at' : 'no finding in'} ${formatCount(decided)} of ${plural(points.length, 'point')}`;
   return [points.length === 0 ? 'no point was tried' : count, ...reasons].join('; ');
+}
+
+function suiteProblemOf({ details }: Sweep): string | undefined {
+  const { failure, hasFailed }: { failure?: string | null; hasFailed?: boolean } = Object(details.suite);
+  if (typeof failure !== 'string') return undefined;
+  // Results from before 0.11.0 do not say which.
+  if (hasFailed === undefined) return 'the suite failed or was stopped';
+  return hasFailed ? 'the suite failed' : 'the suite was stopped';
 }
 
 function untestedRoutesOf({ details }: Sweep): readonly string[] {

@@ -39,7 +39,12 @@ test('a route gets one line in each test, and a note of both tests is printed on
 test.each<[string, Partial<Sweep>]>([
   ['no finding in 1 of 2 points', { points: [point, { ...point, outcome: 'SKIPPED' }] }],
   ['no finding in 1 of 1 point; more were not planned', { hasUnplanned: true }],
-  ['no finding in 1 of 1 point; the suite failed', { notes: ['The suite ended with exit code 1.'] }],
+  [
+    'no finding in 1 of 1 point; the suite failed',
+    { details: { suite: { failure: 'Exit code 1.', hasFailed: true } } },
+  ],
+  ['no finding in 1 of 1 point; the suite was stopped', { details: { suite: { failure: 'Late.', hasFailed: false } } }],
+  ['no finding in 1 of 1 point; the suite failed or was stopped', { details: { suite: { failure: 'Late.' } } }],
   ['no finding in 1 of 1 point; other parts were left out or not compared', {}],
 ])('the last line, JUnit and the summary say "%s"', (text, change) => {
   const suite = suiteWith({ partial: true, ...change });

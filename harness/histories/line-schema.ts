@@ -89,7 +89,13 @@ function recordOf(schema: Schema): Schema {
 }
 
 const evidence = listOf(
-  object({ took: boolean, how: string, nothingToDo: optional(oneOf(true)), affected: optional(count) }),
+  object({
+    took: boolean,
+    how: string,
+    nothingToDo: optional(oneOf(true)),
+    affected: optional(count),
+    torn: optional(oneOf(true)),
+  }),
 );
 
 // Nearly all lines are invocations and returns. Spelled out, their checks take a fifth of the time.

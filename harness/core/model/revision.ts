@@ -33,6 +33,8 @@ const firstRevisionWith = {
   drawnSituations: 3,
   /** A contract's completions have the notes `status`, `declined` and `otherFields`. */
   answerNotes: 3,
+  /** The evidence of a fault has `torn`. */
+  tornEvidence: 3,
 };
 
 export const runsWith = (change: keyof typeof firstRevisionWith, { revision = 0 }: HistoryHeader): boolean =>

@@ -130,6 +130,8 @@ export interface Evidence {
   readonly nothingToDo?: true;
   /** For a network fault: how many of the system's own packets or connections it acted on. Absent if they were not counted. */
   readonly affected?: number;
+  /** For a power cut: it left only a part of a write on the disk. */
+  readonly torn?: true;
 }
 
 /** One fault, from injection to heal. */

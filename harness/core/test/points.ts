@@ -133,9 +133,6 @@ export const suspicionsOf = ({ details }: Pick<Sweep, 'details'>): readonly Susp
 
 export const suspicionNote = ({ point, because }: Suspicion): string => `Suspicion: ${because} Point ${point}`;
 
-/** How the note about a suite begins, by what happened to it. */
-export const suiteFailure = { failed: 'The suite ended with', 'was stopped': 'The suite was stopped' } as const;
-
 /** The note of a run that ended in the middle of something. Its data is a `Cutoff`. */
 export const cutoffNote = 'cutoff';
 

@@ -19,7 +19,7 @@ export function accountOfSuite(
   flows: RecordedRunner,
   rewinding: RecordedRewinding,
   planned: readonly FlowPoint[],
-  { between, end: { failure, usedHttps }, isFailureUnexpected }: Recording,
+  { between, end: { failure, hasFailed, usedHttps }, isFailureUnexpected }: Recording,
 ): Account {
   const { requests, observer } = flows;
   const writes = requests.filter(({ role }) => role === 'write');
@@ -78,6 +78,7 @@ export function accountOfSuite(
         writes: writes.length,
         shapes,
         failure: failure ?? null,
+        hasFailed,
         isFailureUnexpected,
         leftOut,
         unread,

@@ -4,7 +4,6 @@ import { formatDuration } from '../../core/measure/format.ts';
 import { milliseconds } from '../../core/model/define.ts';
 import type { Controls } from '../../core/model/driver.ts';
 import type { Nanos } from '../../core/model/types.ts';
-import { suiteFailure } from '../../core/test/points.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import type { Ports } from '../capture/ports.ts';
 import { openProxy, type Watch } from '../capture/proxy.ts';
@@ -123,7 +122,7 @@ async function record(
   let failure: string | undefined;
   if (hasFailed) failure = failureOf(ending, [...access.skipped]);
   if (isLate)
-    failure = `${suiteFailure['was stopped']} after ${formatDuration(limit)}, to leave a part of --budget for the points.`;
+    failure = `The suite was stopped after ${formatDuration(limit)}, to leave a part of --budget for the points.`;
   const usedHttps = access.usedTls();
   const isSentToHttps = usedHttps && [...statuses].every((status) => status >= 300);
   if (statuses.size > 0 && !isSentToHttps) return { failure, hasFailed, usedHttps };
@@ -136,7 +135,7 @@ async function record(
 }
 
 function failureOf(ending: string, skipped: readonly string[]): string {
-  const failure = `${suiteFailure.failed} ${ending}.`;
+  const failure = `The suite ended with ${ending}.`;
   return skipped.length === 0 ? failure : `${failure} pitchpole skipped its \`${skipped.join('`, `')}\`.`;
 }
 

@@ -30,11 +30,16 @@ export function processFaults<H extends Host>(
   filesOf?: (host: H, corruption: Corruption) => readonly string[],
 ): Required<Pick<FaultTable, ProcessFault>> & Pick<Cluster, 'restart'> {
   /** Takes the process down, then runs `after`, which may change the machine and returns details for the evidence. */
-  const down = (host: Host, how: Parameters<Host['holdDown']>[0], after: (loss: PowerLoss | undefined) => string) => {
+  const down = (
+    host: Host,
+    how: Parameters<Host['holdDown']>[0],
+    after: (loss: PowerLoss | undefined) => string,
+  ): Evidence => {
     const before = status(host);
     const loss = host.holdDown(how);
     const details = after(loss);
-    return { took: !host.up(), how: `${before} → ${status(host)}${details === '' ? '' : `; ${details}`}` };
+    const evidence = { took: !host.up(), how: `${before} → ${status(host)}${details === '' ? '' : `; ${details}`}` };
+    return loss !== undefined && loss.torn > 0 ? { ...evidence, torn: true } : evidence;
   };
   const noDetails = (): string => '';
 

@@ -2,8 +2,17 @@
 
 import { isRestarted, lastChangeOf } from '../../../harness/core/measure/deaths.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import { runsWith } from '../../../harness/core/model/revision.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
-import type { History, Invocation, Nanos, NodeEvent, NodeId, Operation } from '../../../harness/core/model/types.ts';
+import type {
+  Evidence,
+  History,
+  Invocation,
+  Nanos,
+  NodeEvent,
+  NodeId,
+  Operation,
+} from '../../../harness/core/model/types.ts';
 import type { ContractService } from '../../../harness/service/contracts/contract.ts';
 import { hasExited, injected, isOk } from './history.ts';
 
@@ -58,10 +67,12 @@ export function proveTornWrites({ soFar, giveUp }: StepControls): string {
   return `${torn} of ${cuts} power cuts tore a write`;
 }
 
-/** Matches `2 torn` and `512 of 4,096 bytes`, but not `0 torn`. */
-const partialWrite = /\b[1-9][\d,]* (torn|of [\d,]+ bytes)\b/;
+/** Older runs say it only in words. Matches `2 torn` and `512 of 4,096 bytes`, but not `0 torn`. */
+const oldWordsForTorn = /\b[1-9][\d,]* (torn|of [\d,]+ bytes)\b/;
 
 /** A power cut also takes effect if everything was synced. Only its evidence says whether it left a part of a write. */
-export const countTornWrites = (history: History): number =>
-  injected(history, 'power', 'torn-write').filter(({ struck }) => struck.some(({ how }) => partialWrite.test(how)))
-    .length;
+export function countTornWrites(history: History): number {
+  const isTorn = ({ torn, how }: Evidence): boolean =>
+    runsWith('tornEvidence', history.header) ? torn === true : oldWordsForTorn.test(how);
+  return injected(history, 'power', 'torn-write').filter(({ struck }) => struck.some(isTorn)).length;
+}

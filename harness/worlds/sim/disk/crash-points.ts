@@ -4,7 +4,9 @@
  * The crash happens in the middle of a handler. Messages that the handler has already sent stay in flight, and the rest
  * of the handler has no effect.
  */
+
 import type { ActiveFault, Cluster } from '../../../core/faults/cluster.ts';
+import { type TornWrite, withTornWrite } from '../../../core/faults/tear.ts';
 import type { Nanos, NodeId } from '../../../core/model/types.ts';
 import { outside } from '../guard.ts';
 import type { Injector } from '../injector.ts';
@@ -35,15 +37,14 @@ export const createTrap =
       remove();
       return count;
     };
-    const fire = (torn?: string): void => {
+    const fire = (torn?: TornWrite): void => {
       const active = outside(() => inject({ kind: by, nodes }));
       // The hook stays until the handler has returned, because it blocks the dead process's disk access.
       void active.then((fault) => {
         // The trap was disarmed during a sync. No caller will heal this fault, so restart the nodes now.
         if (disarmed) return void fault.heal();
         remove();
-        const { took, how } = fault.evidence;
-        resolveSprung(torn === undefined ? fault : { ...fault, evidence: { took, how: `${how}; ${torn}` } });
+        resolveSprung(torn === undefined ? fault : { ...fault, evidence: withTornWrite(fault.evidence, torn) });
       });
     };
     for (const { diskHooks } of hosts) diskHooks.push(hook);

@@ -6,7 +6,7 @@
  * ENOSPC, so every later disk call of a dead process throws too.
  */
 import type { CrashMoment, DiskOperation } from '../../../core/faults/cluster.ts';
-import { tear } from '../../../core/faults/tear.ts';
+import { type TornWrite, tear } from '../../../core/faults/tear.ts';
 import type { Disk } from '../../../core/model/node.ts';
 import type { Nanos } from '../../../core/model/types.ts';
 import type { Random } from '../../../core/util/random.ts';
@@ -21,7 +21,7 @@ export type DiskHook = (operation: DiskOperation, file: string, extent: DiskExte
 export interface PlannedCrash {
   readonly moment: CrashMoment;
   /** Kills the process immediately. `torn` describes the torn write, if there was one. */
-  fire(torn?: string): void;
+  fire(torn?: TornWrite): void;
 }
 
 export interface DiskAccessParts {
@@ -47,7 +47,7 @@ export function createDiskAccess(
     for (const hook of diskHooks) crash = hook(operation, file, extent) ?? crash;
     return crash;
   };
-  const die = (crash: PlannedCrash, torn?: string): never => {
+  const die = (crash: PlannedCrash, torn?: TornWrite): never => {
     crash.fire(torn);
     throw new Error('the process was killed in the middle of a handler');
   };
@@ -57,14 +57,14 @@ export function createDiskAccess(
     operation: DiskOperation,
     file: string,
     complete: () => void,
-    { partial, ...extent }: DiskExtent & { partial?: () => string } = {},
+    { partial, ...extent }: DiskExtent & { partial?: () => TornWrite } = {},
   ): void => {
     const crash = runHooks(operation, file, extent);
     if (crash === undefined) {
       complete();
       return;
     }
-    let torn: string | undefined;
+    let torn: TornWrite | undefined;
     try {
       if (crash.moment === 'midway' && partial !== undefined) torn = partial();
       else if (crash.moment !== 'before') complete();
@@ -81,11 +81,11 @@ export function createDiskAccess(
     else scheduler.at(begin(completion(done)) - 1, () => crash.fire(), undefined);
   };
   /** Makes a prefix of the write durable, along with all earlier writes to the file, as a real disk might. */
-  const writePart = (file: string, offset: number, bytes: Uint8Array): string => {
+  const writePart = (file: string, offset: number, bytes: Uint8Array): TornWrite => {
     const part = tear(offset, bytes.length, random.split(`torn:${scheduler.now}`).int);
     disk.write(file, offset, bytes.subarray(0, part));
     if (part > 0) disk.settle(file);
-    return `${part} of ${bytes.length} bytes written to ${file}`;
+    return { file, kept: part, length: bytes.length };
   };
 
   return {

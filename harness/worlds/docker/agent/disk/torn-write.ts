@@ -65,7 +65,8 @@ export function restorePrefix(folder: string, written: FileSnapshots): Evidence 
     const took = readFileSync(file)
       .subarray(from, from + part)
       .equals(bytes.subarray(from, from + part));
-    return { took, how: `torn write to ${name}: ${formatCount(part)} of ${formatCount(to - from)} bytes kept` };
+    const how = `torn write to ${name}: ${formatCount(part)} of ${formatCount(to - from)} bytes kept`;
+    return part > 0 ? { took, how, torn: true } : { took, how };
   }
   return { took: false, how: 'all its writes were synced, so nothing could be torn', nothingToDo: true };
 }

@@ -1,6 +1,6 @@
 /** Cuts the power of a program in the middle of its next write. `power` cannot hit a write that is synced in the same event. */
 import type { ActiveFault, Cluster } from '../../../../core/faults/cluster.ts';
-import { tear } from '../../../../core/faults/tear.ts';
+import { type TornWrite, tear, withTornWrite } from '../../../../core/faults/tear.ts';
 import { writeTimeout } from '../../disk/crash-points.ts';
 import type { ProgramHost } from '../host.ts';
 import type { Clients } from './clients.ts';
@@ -11,7 +11,7 @@ export async function tearWrite(
   inject: Cluster['inject'],
 ): Promise<ActiveFault | undefined> {
   const random = host.random.split(`torn:${clients.now()}`);
-  const torn = await new Promise<string | undefined>((resolve) => {
+  const torn = await new Promise<TornWrite | undefined>((resolve) => {
     let isTorn = false;
     const interrupt: ProgramHost['beforeWrite'] = (file, offset, bytes) => {
       if (bytes.length < 2) return;
@@ -21,7 +21,7 @@ export async function tearWrite(
       host.beforeWrite = undefined;
       host.terminate(true);
       isTorn = true;
-      clients.after(0, () => resolve(`${part} of ${bytes.length} bytes written to ${file}`));
+      clients.after(0, () => resolve({ file, kept: part, length: bytes.length }));
     };
     host.beforeWrite = interrupt;
     clients.after(writeTimeout, () => {
@@ -31,5 +31,5 @@ export async function tearWrite(
   });
   if (torn === undefined) return undefined;
   const cut = await inject({ kind: 'power', nodes: [host.id] });
-  return { ...cut, evidence: { ...cut.evidence, how: `${cut.evidence.how}; ${torn}` } };
+  return { ...cut, evidence: withTornWrite(cut.evidence, torn) };
 }
