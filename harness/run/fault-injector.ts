@@ -290,5 +290,5 @@ const failure = (error: unknown): Evidence => ({
 function asRecorded(evidence: Evidence, recorder: Recorder): Evidence {
   const { torn, ...older } = evidence;
   if (torn === undefined) return evidence;
-  return runsWith('tornEvidence', recorder.soFar().header) ? evidence : older;
+  return runsWith('tornEvidence', recorder.header) ? evidence : older;
 }

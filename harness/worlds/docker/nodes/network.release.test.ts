@@ -40,7 +40,7 @@ test.each([
     roles: () => roles,
     system: { isolated, container: () => container },
   });
-  const recorder = createRecorder({ schedule: [] } as unknown as HistoryHeader);
+  const recorder = createRecorder({ nodes: ['n1'], schedule: [] } as unknown as HistoryHeader);
   const world = await createDockerWorld({ target, variant: {}, roles, seed: 1, recorder, messages: false });
   onTestFinished(() => world.close());
   const response = await fetch(`http://${world.connection(0, 'n1').address('n1')}`);
