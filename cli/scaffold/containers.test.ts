@@ -31,8 +31,14 @@ test.each([
 test.each([
   ['a numbered name', 'node1: { build: ., ports: [80] }, node2: { build: ., ports: [80] }', 'node1: [80], node2: [80]'],
   ['an image', 'leader: { image: s, ports: [80] }, replica: { image: s, ports: [80] }', 'leader: [80], replica: [80]'],
+  ['a build', 'east: { build: ., expose: [80] }, west: { build: ., expose: [80] }', 'east: [80], west: [80]'],
 ])('services that share a port and %s all get requests', (_, services, ports) => {
   expect(sectionOf(services)).toMatchObject({ ports, remarks: '' });
+});
+
+test('another command in the same build gets no requests', () => {
+  const services = 'api: { build: ., ports: [80] }, billing: { build: ., command: bill, ports: [80] }';
+  expect(sectionOf(services).ports).toBe('api: [80]');
 });
 
 test('among different services with a port, the API is chosen and the choice is reported', () => {

@@ -1,4 +1,5 @@
 /** Guesses which services of a Compose project take the clients' requests, and on which port. */
+import { isDeepStrictEqual } from 'node:util';
 import type { SystemContainer } from '../../harness/core/model/stack/container.ts';
 import { preferring } from '../../harness/core/util/preferring.ts';
 import { isInfrastructure, maySpeakHttp } from '../../harness/service/infrastructure.ts';
@@ -99,7 +100,18 @@ function likeliest(candidates: readonly Candidate[]): readonly Candidate[] {
   const stem = ({ name }: Candidate): string => name.replace(/[-_]?\d+$|[-_][a-z]$/, '');
   // An application's API and its worker often share an image, so the image counts only if they also share a port.
   const sharesImage = (other: Candidate): boolean => other.image === first.image && first.ports.length > 0;
-  return candidates.filter(
-    (other) => portOf(other) === portOf(first) && (stem(other) === stem(first) || sharesImage(other)),
-  );
+  const onSamePort = candidates.filter((other) => portOf(other) === portOf(first));
+  const peers = onSamePort.filter((other) => stem(other) === stem(first) || sharesImage(other));
+  const copies = onSamePort.filter((other) => first.ports.length > 0 && runsSameBuild(first, other));
+  return [...new Set([...peers, ...copies])];
+}
+
+/** Compose names a built image after its service, so equal builds have different images. */
+function runsSameBuild(one: Candidate, other: Candidate): boolean {
+  const programOf = ({ build, entrypoint, command }: Candidate): unknown => [
+    { ...build, compose: undefined },
+    entrypoint,
+    command,
+  ];
+  return one.build !== undefined && isDeepStrictEqual(programOf(one), programOf(other));
 }

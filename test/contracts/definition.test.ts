@@ -36,6 +36,7 @@ describe('a mistake is refused by name', () => {
     [{ implements: [contract(), contract()] }, 'consensus twice'],
     [{ leads: undefined }, 'needs `leads`'],
     [{ nodes: 2 }, 'at least 3 nodes'],
+    [{ clientNodes: ['n1'] }, expect.objectContaining({ hint: 'List all members in `clientNodes`.' })],
     [{ faults: ['kill'] }, '`faults` does not apply'],
     [{ scenario: { rate: 5 } }, '`scenario.rate` does not apply'],
   ])('in the service: %j', (options, message) => {

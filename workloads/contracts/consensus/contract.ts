@@ -100,7 +100,7 @@ implements: consensus({
 };
 
 function validate(given: Given<Promises>): void {
-  const { hasLeads, clientNodes } = given.service;
+  const { hasLeads, nodes, clientNodes } = given.service;
   const { has } = given;
   requireNeeds('consensus', given, { repairsTornWrites: [survivesPowerLoss] });
   if (!hasLeads) {
@@ -113,7 +113,7 @@ function validate(given: Given<Promises>): void {
   if (clientNodes.length < 3) {
     throw mistake(
       `\`consensus\` needs at least 3 nodes that take requests, but has only ${clientNodes.join(' and ')}.`,
-      'Set `nodes: 3`, or list the members in `nodes`.',
+      nodes.length < 3 ? 'Set `nodes: 3`, or list the members in `nodes`.' : 'List all members in `clientNodes`.',
     );
   }
   for (const [one, other] of Object.entries({ append: 'list', list: 'append', leave: 'join', join: 'leave' })) {
