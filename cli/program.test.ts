@@ -67,6 +67,7 @@ describe('the command line', () => {
 
   it.each([
     ['rum', 64, 'Unknown command `rum`. Did you mean `run`?'],
+    ['run --sed 4', 64, 'Unknown option `--sed`. Did you mean `--seed` or `--set`?'],
     ['run --sede 4', 64, 'Unknown option `--sede`. Did you mean `--seed`?'],
     ['run --seeds', 64, 'argument missing.'],
     ['run --seeds many', 64, '--seeds does not take `many`.'],

@@ -36,7 +36,8 @@ function describeUsageError({ code, message }: CommanderError): Pick<HarnessErro
   if (code === 'commander.help') return { code: 'bad-usage', message: '', hint: '' };
   const [what = '', suggestion] = message.replace(/^error: /, '').split('\n');
   const sentence = `${what.charAt(0).toUpperCase()}${what.slice(1).replaceAll("'", '`').replace(/\.$/, '')}.`;
-  const hint = suggestion?.replace(/^\(Did you mean (.*)\?\)$/, 'Did you mean `$1`?') ?? 'See `pitchpole --help`.';
+  const similar = suggestion?.match(/^\(Did you mean (?:one of )?(.*)\?\)$/)?.[1]?.split(', ');
+  const hint = similar === undefined ? 'See `pitchpole --help`.' : `Did you mean \`${similar.join('` or `')}\`?`;
   return { code: 'bad-usage', message: sentence, hint };
 }
 

@@ -3,7 +3,7 @@ import type { RunResult } from '../../harness/core/model/finding.ts';
 import { abstained, invalid } from '../../harness/core/model/verdict.ts';
 import { fixtureFinding, fixtureSuite, withTests } from '../fixtures.ts';
 import type { Screen } from '../reporter.ts';
-import { createTerminalReporter } from './terminal.ts';
+import { createTerminalReporter, paceText } from './terminal.ts';
 
 function screens({ live = false, colors = 0 as Screen['colors'] } = {}) {
   const written = { results: '', progressScreen: '' };
@@ -224,4 +224,8 @@ describe('the terminal', () => {
       expect(written.results.includes('\u001b[3')).toBe(expected);
     }
   });
+});
+
+it('estimates no remaining time from a few runs', () => {
+  expect(paceText({ all: { done: 3, planned: 4, before: 0 } }, 60_000)).toBe(' · 3/4 runs (3.0/min)');
 });

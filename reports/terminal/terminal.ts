@@ -223,12 +223,16 @@ function liveLine(
   return line.slice(0, Math.max(20, columns - 1));
 }
 
+/** Runs differ in length, so a few say little about the rest. */
+const leastRunsForEstimate = 10;
+
 /** The suite's progress, rate and estimated remaining time. */
 export function paceText({ all }: Pick<SuiteProgress, 'all'>, elapsed: number): string {
   if (all === undefined || elapsed <= 0 || all.done <= all.before) return '';
   const rate = (all.done - all.before) / elapsed;
   // The search for a failure can exceed the planned runs. The remaining time is then unknown.
-  const left = all.planned > all.done ? `, ${durationText(((all.planned - all.done) / rate) * 1e6)} left` : '';
+  const isForeseeable = all.planned > all.done && all.done - all.before >= leastRunsForEstimate;
+  const left = isForeseeable ? `, ${durationText(((all.planned - all.done) / rate) * 1e6)} left` : '';
   const [count, unit] = rate < 0.001 ? [60_000 * rate, 'min'] : [1000 * rate, 's'];
   const speed = count < 10 ? count.toFixed(1) : formatCount(Math.round(count));
   return ` · ${formatCount(all.done)}/${formatCount(all.planned)} runs (${speed}/${unit})${left}`;

@@ -30,7 +30,7 @@ class Untestable extends Error {}
 export const untestable = (reason: string): HarnessError =>
   new Refusal(
     `\`${testName}\` cannot test this service: ${reason}.`,
-    'Run its other patterns, or see docs/reference/crash-states.md.',
+    'See what it needs in docs/reference/crash-states.md.',
   );
 
 export class StoreExplorer implements Explorer {
@@ -100,7 +100,9 @@ export class StoreExplorer implements Explorer {
         all: asserted(totals.get(point.id), 'each point is planned or kept'),
       },
     }));
-    return { ...sweep, points };
+    const ofReplay =
+      this.#kept.length > 0 ? ['Only the kept disks were tried. To try all states, run the test again'] : [];
+    return { ...sweep, points, notes: [...sweep.notes, ...ofReplay] };
   }
 
   /** Resolves to the reasons why the run is inconclusive. */

@@ -56,6 +56,7 @@ export function pictureOf({
       `  ${step.padEnd(widthOf(0))}  ${operation.padEnd(widthOf(1))}  ${mark}`.trimEnd(),
     ),
     `✕ ${past.outage.what}`,
+    ...(failure?.followsOwnKill ? ['  then a start, new writes, a kill and another start'] : []),
     `✕ ${failure?.anomaly.because}`,
   ];
 }

@@ -89,15 +89,20 @@ it('the picture marks what is not durable, and ends with the answer, the crash a
     fileSystem: 'XFS',
     crash: { kind: 'power' },
     past: { history: recording.history, crashedAt: 9, outage: { nemesis: 'power', what: 'a power loss' } },
-    failure: { kind: 'wrong', anomaly: { name: 'lost-write', because: 'Lost write: k1.', operations: [] } },
+    failure: {
+      kind: 'wrong',
+      anomaly: { name: 'lost-write', because: 'Lost write: k1.', operations: [] },
+      followsOwnKill: true,
+    },
   });
-  expect(lines.slice(-7).map((line) => line.trim().replace(/ {2,}/g, ' | '))).toEqual([
+  expect(lines.slice(-8).map((line) => line.trim().replace(/ {2,}/g, ' | '))).toEqual([
     'add | create new',
     'write new (4,096 bytes at 0) | not durable',
     'rename new to log',
     'sync the data folder',
     'answer sent',
     '✕ a power loss',
+    'then a start, new writes, a kill and another start',
     '✕ Lost write: k1.',
   ]);
 });

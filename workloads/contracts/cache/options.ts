@@ -50,7 +50,7 @@ const fields = {
   forgetsFailures: flag.optional(),
   /** The most loads of one key that all nodes together have open at once, if a load takes up to 1 s. Refreshes in the background are counted separately. */
   loadsPerMiss: count.optional(),
-  /** How long after a write any node may still return the old value. Give `'0s'` if none may. */
+  /** How long after a write any node may still return the old value. Give `'0s'` for no delay. A load that overlaps the write counts only with `refusesLateFills`. */
   invalidatesWithin: durationOrZero.describe("a duration with a unit, such as '0s'").optional(),
   /** `invalidatesWithin` also holds if the write overtakes a load. Deleting the key after the write is not enough for that. */
   refusesLateFills: flag.optional(),

@@ -47,9 +47,12 @@ export function admittedTooLittle(
 
   const since = windowStartOf(wrong);
   const recent = counted.filter((other) => other !== wrong && other.to >= since && other.from <= wrong.to);
-  const span = algorithm === 'token-bucket' ? `the last ${formatDuration(wrong.from - since)}` : 'its window';
+  const room =
+    algorithm === 'token-bucket'
+      ? `the bucket must have held at least ${formatCount(Math.floor(leastLeft(wrong)))}`
+      : `at most ${formatCount(costOf(recent))} had counted in its window`;
   const promised = `limit: ${formatCount(limit)} per ${formatDuration(per)}, and ${formatCount(capacity)} at once`;
-  const facts = `at ${formatDuration(wrong.from)}, although at most ${formatCount(costOf(recent))} had counted in ${span} (${promised})`;
+  const facts = `at ${formatDuration(wrong.from)}, although ${room} (${promised})`;
   const proof = { operations: [wrong, ...recent].map(({ index }) => index), at: wrong.from };
   if (wrong.remaining !== undefined) {
     const because = `Wrong remaining: \`remaining\`${owner} returned ${formatCount(wrong.remaining)} ${facts}.`;
