@@ -35,10 +35,11 @@ function perform(step: Step): string {
   return '';
 }
 
-/** Adds an import and an entry to an index file. The guide's formatting step sorts the imports. */
+/** Adds an entry to the table of a file, with any imports. The guide's formatting step sorts the imports. */
 function addToIndex(index: string, lines: string): string {
-  const [importLine, entry] = lines.split('\n');
-  return index.replace(/^import /m, `${importLine}\n$&`).replace(/^\} as const;$/m, `${entry}\n$&`);
+  const entry = lines.replace(/^import .*\n/gm, '');
+  const imports = lines.replace(entry, '');
+  return index.replace(/^import /m, `${imports}$&`).replace(/^\}( as const)?;$/m, `${entry}$&`);
 }
 
 it('"Add a mechanism" ends with a reproduced failure', { timeout: timeoutMs }, () => {

@@ -1,6 +1,6 @@
 /**
  * Extracts the steps of a tutorial in docs/guides: "Create `path`:" before a code block, "Change `path`:" before a diff,
- * "Add to `path`:" before an import and an index entry, and commands: the lines of `sh` blocks, and `$ ` lines in other blocks.
+ * "Add to `path`:" before an index entry and its import, and commands: the lines of `sh` blocks, and `$ ` lines in other blocks.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
