@@ -1,6 +1,6 @@
 import { PassThrough } from 'node:stream';
 import type Docker from 'dockerode';
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { type ContainerNodeParts, createContainerNode, type Exit } from './container-node.ts';
 
 test('an exit that the restart policy covers stays covered if a fault takes the node down just after it', async () => {
@@ -36,4 +36,32 @@ test('an exit that the restart policy covers stays covered if a fault takes the 
   expect(exits).toMatchObject([{ code: 1, restarts: true }]);
   expect(restart).not.toHaveBeenCalled();
   expect(node.alive()).toBe(false);
+});
+
+test('a crash loop keeps its last output until the next process logs', async () => {
+  const processes = [new PassThrough(), new PassThrough()] as const;
+  const unstarted = [...processes];
+  const container = {
+    attach: async () => unstarted.shift(),
+    start: async () => {},
+    wait: async () => {},
+    inspect: async () => ({ State: { ExitCode: 3 }, NetworkSettings: {} }),
+  } as unknown as Docker.Container;
+  const parts = {
+    setting: { tty: true, ports: [], restart: { on: 'exit' } },
+    listener: { line() {}, output() {}, exited() {} },
+    redact: (text: string) => text,
+    isOver: () => false,
+  } as unknown as ContainerNodeParts;
+  const node = createContainerNode(parts, container);
+  onTestFinished(node.detach);
+  await node.start();
+  const restarted = new Promise((resolve) => node.restartWith(() => node.start().then(resolve)));
+
+  processes[0].end('Error: no DATABASE_URL\n');
+  await restarted;
+  expect(node.lastOutput()).toBe('Error: no DATABASE_URL');
+
+  processes[1].write('listening\n');
+  await expect.poll(node.lastOutput).toBe('listening');
 });

@@ -106,6 +106,8 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
   let exitCode: Promise<number | undefined> = Promise.resolve(undefined);
   let restart = (): Promise<unknown> => start();
   let restartTimer: NodeJS.Timeout | undefined;
+  /** In a crash loop, the newest process may not have logged anything yet. */
+  let outputBeforeRestart = '';
 
   const onUnexpectedExit = async (drained: Promise<unknown>, uptimeMs: number): Promise<number> => {
     const at = process.hrtime.bigint();
@@ -122,6 +124,7 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
     // If a fault has taken the node down since the exit, its heal does the restart.
     if (delayMs === undefined || expected) return code;
     restartTimer = setTimeout(() => {
+      outputBeforeRestart = lastOutput;
       if (!parts.isOver()) restart().catch((error: unknown) => report(false, `restart failed: ${reasonOf(error)}`));
     }, delayMs);
     return code;
@@ -138,6 +141,7 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
     void current.ended.then(() => {
       if (current.isDetached()) return;
       ports = new Map();
+      outputBeforeRestart = '';
       state = expected || setting.restart === undefined ? 'down' : 'restarting';
       if (!expected) exitCode = onUnexpectedExit(current.drained, performance.now() - startedAt);
     });
@@ -193,7 +197,7 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
       expectEnd();
       attachment?.detach();
     },
-    lastOutput: output.summary,
+    lastOutput: () => output.summary() || outputBeforeRestart,
     forgetOutput: output.forget,
     awaitMark: output.awaitMark,
     lines: output.count,
