@@ -188,7 +188,7 @@ describe('no file and no container is left', () => {
   test.each([
     ['without a terminal', [], 'The input is not a terminal'],
     ['if the command does not exist', ['--', './missing'], '`./missing` was not found.'],
-    ['if the command sends nothing', ['--', 'true'], 'No request of `true` has arrived.'],
+    ['if the command sends nothing', ['--', 'true'], 'No request of `true` has arrived at `web`.'],
   ])('%s', async (_, words, message) => {
     const folder = copyOf('notes');
     const recording = start(['record', ...words], folder);

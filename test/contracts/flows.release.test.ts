@@ -23,7 +23,6 @@ test.each<[Flow, string, number?]>([
 test.each<[Flow, string, string, string, number?]>([
   ['batch', 'no-timer-while-busy', 'lost-item', 'slow-flush'],
   ['batch', 'one-item-late', 'late-flush', 'full-batches'],
-  ['batch', 'no-timer-while-busy', 'lost-item', 'generated'],
   ['batch', 'short-timer', 'early-flush', 'full-batches'],
   ['batch', 'flush-skips-open-batch', 'incomplete-flush', 'explicit-flush'],
   ['fanOut', 'arrival-order', 'reordered-result', 'slow-workers'],
@@ -38,4 +37,9 @@ test.each<[Flow, string, string, string, number?]>([
   ['proxy', 'ejects-once', 'dead-backend', 'fails-again'],
 ])('%s reports the bug %s as %s in %s', async (flow, bug, anomaly, scenario, share = undefined) => {
   expect(await problemsIn(flowOf(flow, bug, share), scenario)).toEqual([`${scenario}: ${anomaly}`]);
+});
+
+test('an item that gets no timer is late if another one follows, and otherwise lost', async () => {
+  const problems = await problemsIn(flowOf('batch', 'no-timer-while-busy'), 'generated');
+  expect(problems).toEqual(['generated: late-flush', 'generated: lost-item']);
 });
