@@ -103,6 +103,7 @@ function likeliest(candidates: readonly Candidate[]): readonly Candidate[] {
   const onSamePort = candidates.filter((other) => portOf(other) === portOf(first));
   const peers = onSamePort.filter((other) => stem(other) === stem(first) || sharesImage(other));
   const copies = onSamePort.filter((other) => first.ports.length > 0 && runsSameBuild(first, other));
+  // The first one is taken for the application, so a copy must not come before it.
   return [...new Set([...peers, ...copies])];
 }
 
