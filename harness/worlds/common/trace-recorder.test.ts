@@ -124,3 +124,19 @@ it('keeps the requests near a fault when it is full, and counts the others', asy
   expect(requests.filter(({ at }) => Math.abs(at - 1000e9) <= 50e9)).toHaveLength(101);
   expect(omissions.reduce((sum, { count }) => sum + count, requests.length)).toBe(5000);
 });
+
+it('writes a long trace whole, with the headers of each request', async () => {
+  const { recorder, trace, saved } = start();
+  recorder.invoke({ action: 'call', input: null }, 0, 'api', 0, 'main');
+  const sent = Array.from({ length: 1500 }, (_, number) => ({
+    to: 'api',
+    method: 'GET',
+    path: `/${number}/${'é🙂/'.repeat(200)}`,
+    headers: [
+      ['accept', 'text/plain'],
+      ['x-page', String(Math.floor(number / 3))],
+    ] as const,
+  }));
+  for (const request of sent) trace.requestsOf(0)({ ...request, body: undefined, configured: {} });
+  expect(await saved()).toMatchObject({ version: 1, requests: sent, logs: [], omissions: [] });
+});

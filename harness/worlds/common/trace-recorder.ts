@@ -2,8 +2,6 @@
  * Records the trace of a run, and writes it when the run ends. Secrets are masked only then: that keeps the work away from the
  * load, and a value may turn out to be secret after it was first seen.
  */
-import { rmSync, writeFileSync } from 'node:fs';
-import { gzipSync } from 'node:zlib';
 import type { Recorder } from '../../core/history/history.ts';
 import { injectedFaults } from '../../core/measure/phases.ts';
 import type { SystemContainer } from '../../core/model/stack/container.ts';
@@ -12,9 +10,17 @@ import { masked } from '../../core/secrets/classify.ts';
 import { createRecordMask, mapStrings, memoizedText } from '../../core/secrets/records.ts';
 import type { Secrets } from '../../core/secrets/secrets.ts';
 import { distanceTo, sizeOfLine, sizeOfRequest, totalSize, withinBudget } from '../../core/trace/budget.ts';
-import type { BodyExcerpt, LogLine, Omission, RequestRecorder, Trace, TracedRequest } from '../../core/trace/trace.ts';
+import type {
+  BodyExcerpt,
+  HeaderList,
+  LogLine,
+  Omission,
+  RequestRecorder,
+  Trace,
+  TracedRequest,
+} from '../../core/trace/trace.ts';
 import { defined } from '../../core/util/defined.ts';
-import { isDiskFull } from '../../core/util/errors.ts';
+import { writeTrace } from './trace-file.ts';
 
 export interface TracedNode {
   readonly id: NodeId;
@@ -76,6 +82,7 @@ export function createTraceRecorder(
     const zero = elapsed() - now();
     return moments().map((at) => at + zero);
   };
+  const shared = createHeaderSharing();
   return {
     output(node, text) {
       if (file === undefined) return;
@@ -96,13 +103,13 @@ export function createTraceRecorder(
       return ({ body, configured, ...sent }) => {
         secrets.learnHeaders(sent.headers, configured);
         secrets.learnText(sent.path);
-        const request: Mutable<TracedRequest> = { operation: index, at: now(), ...sent };
+        const request: Mutable<TracedRequest> = { operation: index, at: now(), ...sent, headers: shared(sent.headers) };
         if (body !== undefined) request.body = excerptOf(body);
         if (isOpen) requests.add(request);
         return {
           responded(status, responseHeaders) {
             secrets.learnHeaders(responseHeaders);
-            Object.assign(request, { endedAt: now(), status, responseHeaders });
+            Object.assign(request, { endedAt: now(), status, responseHeaders: shared(responseHeaders) });
           },
           read(text) {
             request.responseBody = excerptOf(text);
@@ -123,11 +130,11 @@ export function createTraceRecorder(
       const arrived = logs.flatMap(({ kept }) => kept);
       // This comes first, because it learns the secrets in the operations' results.
       const operations = maskedOperations(recorder.soFar().operations, secrets);
-      write(file, {
+      writeTrace(file, {
         version: 1,
         services: Object.fromEntries(containers.map((node) => [node.id, serviceOf(node)])),
-        requests: sent.kept.map((request) => maskedRequest(request, secrets)),
-        logs: inOrder(arrived).map(({ at, node, text }) => ({
+        requests: mapLazily(sent.kept, (request) => maskedRequest(request, secrets)),
+        logs: mapLazily(inOrder(arrived), ({ at, node, text }) => ({
           at: at - zero,
           node,
           text: cut(secrets.mask(text)),
@@ -147,6 +154,19 @@ export function createTraceRecorder(
 /** A slice would keep the whole text in memory. */
 const held = (text: string): string =>
   text.length > maxHeldText ? Buffer.from(text.slice(0, maxHeldText)).toString() : text;
+
+/** Most headers are the same in request after request, and their copies would be half of what a trace holds. */
+function createHeaderSharing(): (headers: HeaderList) => HeaderList {
+  const latest = new Map<string, HeaderList[number]>();
+  return (headers) =>
+    headers.map((header) => {
+      const [name, value] = header;
+      const earlier = latest.get(name);
+      if (earlier?.[1] === value) return earlier;
+      latest.set(name, header);
+      return header;
+    });
+}
 
 const cut = (text: string): string => (text.length > maxText ? `${text.slice(0, maxText)}…` : text);
 
@@ -186,14 +206,8 @@ function maskedOperations(operations: readonly Operation[], secrets: Secrets): N
   });
 }
 
-/** A full disk costs the trace, but does not fail the run. */
-function write(file: string, trace: Trace): void {
-  try {
-    writeFileSync(file, gzipSync(JSON.stringify(trace), { level: 1 }));
-  } catch (error) {
-    if (!isDiskFull(error)) throw error;
-    rmSync(file, { force: true });
-  }
+function* mapLazily<T>(records: readonly T[], change: (record: T) => T): Iterable<T> {
+  for (const record of records) yield change(record);
 }
 
 interface BoundedList<T> {
