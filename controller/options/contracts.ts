@@ -128,5 +128,12 @@ export function scenarioList(chosen: readonly SelectedPattern[], settings: Setti
     ...skipped.map(({ name, because }) => `  ${name.padEnd(24)} skipped  It ${because}.`),
   ]);
   const total = all.reduce((sum, { seconds }) => sum + seconds, 0);
-  return `${lines.join('\n')}\n\nAbout ${total} s in all, plus a start of the service for each scenario (${all.length}).\n`;
+  lines.push('', `About ${total} s in all, plus a start of the service for each scenario (${all.length}).`);
+  const hasEpisodes = chosen.some(({ pattern }) =>
+    pattern.controls?.some(({ scenario }) => scenario.steps?.hasEpisodes),
+  );
+  if (hasEpisodes && settings.duration === undefined) {
+    lines.push('`generated` can take a few minutes, because it goes on until it has had each kind of round.');
+  }
+  return `${lines.join('\n')}\n`;
 }

@@ -30,6 +30,14 @@ test.each([...contracts.keys()])('the skeleton for %s loads', async (mechanism) 
   expect([code, out + err]).toEqual([0, expect.stringMatching(/About [1-9]/)]);
 });
 
+test('the list says that `generated` may take longer, unless it is given a duration', async () => {
+  const folder = mkdtempSync(join(project, 'listed-'));
+  await runCli(folder, ['new', 'mine', '--implements', 'consensus', '--image', 'mine']);
+  const listed = ['run', 'mine/generated', '--list'];
+  expect((await runCli(folder, listed)).out).toContain('`generated` can take a few minutes');
+  expect((await runCli(folder, [...listed, '--duration', '90s'])).out).toMatch(/About 90 s in all.*\n$/);
+});
+
 test.each([...storeTemplates.keys()])(
   'the config for a %s has at most 20 lines, and the pattern crash-states',
   async (kind) => {
