@@ -91,6 +91,7 @@ test('one cause is one finding, whose disk replays and holds only what the run w
   const replay = await pitchpole(['replay', history], { SEEDED: '1' });
   expect(replay.code, replay.text).toBe(1);
   expect(replay.text).toContain('finding power/write:log');
+  expect(replay.text).toContain('Only the kept disks were tried');
   writeFileSync(join(folder(), 'seed/customers'), 'Grace Hopper');
   expect(await pitchpole(['replay', history], variables)).toMatchObject({
     code: 64,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { type Draft, fail, fault, info, note, ok } from '../../../checkers/lib/history.fixture.ts';
+import { type Draft, fail, fault, historyOf, info, note, ok } from '../../../checkers/lib/history.fixture.ts';
 import { hostStallNote } from '../../../harness/core/model/steps.ts';
 import type { Random } from '../../../harness/core/util/random.ts';
 import { delayOf, givenOf, type Parts, problemsOf, seeded } from '../parts/guarded/model.fixture.ts';
@@ -25,6 +25,14 @@ test.each([
   const events = [note('?', hostStallNote, stall * 1e6, at)];
   const bucket = { algorithm: 'token-bucket', limit: 5, burst: 10 } as const;
   expect(found({ operations, events, header: { world: 'docker' } }, bucket)).toEqual([problem]);
+});
+
+test('says what a bucket must have held when it rejected a request', () => {
+  const history = historyOf({ operations: [admitted(0), admitted(10_000), admitted(10_001), rejected(10_002)] });
+  const rules = model(givenOf<Promises>({ ...usual, algorithm: 'token-bucket', limit: 5, burst: 10 }));
+  expect(rules.flatMap((rule) => rule.check(history).anomalies)).toMatchObject([
+    { name: 'false-limiting', because: expect.stringContaining('the bucket must have held at least 8 ') },
+  ]);
 });
 
 test('a request that met a pause may be admitted without being counted, if the limiter may have a store', () => {
@@ -98,7 +106,7 @@ const designs = {
 
 type Bug = 'ignores the cost' | 'counts rejections' | 'ignores resets' | 'reports one more' | 'allows one more';
 
-function historyOf(algorithm: keyof typeof designs, random: Random, bug?: Bug): Draft[] {
+function operationsOf(algorithm: keyof typeof designs, random: Random, bug?: Bug): Draft[] {
   const create = () => designs[algorithm](bug === 'allows one more' ? 7 : 6);
   let limiter = create();
   let now = 1000;
@@ -126,7 +134,10 @@ describe.each([
   { algorithm: 'sliding-log' },
 ] as const)('a $algorithm with costs, resets and `remaining`', (promised) => {
   const problems = (random: Random, bug?: Bug) =>
-    found({ operations: historyOf(promised.algorithm, random, bug) }, { ...promised, limit: 6, ignoresRejected: true });
+    found(
+      { operations: operationsOf(promised.algorithm, random, bug) },
+      { ...promised, limit: 6, ignoresRejected: true },
+    );
 
   test('passes under any delay', () => seeded((random) => expect(problems(random)).toEqual([])));
 
