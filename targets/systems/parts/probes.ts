@@ -2,6 +2,8 @@
 import type { Generator } from '../../../harness/core/generators/generator.ts';
 import { eachThread } from '../../../harness/core/generators/generators-by-thread.ts';
 import { formatCount } from '../../../harness/core/measure/format.ts';
+import { succeeded } from '../../../harness/core/measure/outcomes.ts';
+import { injectedFaults } from '../../../harness/core/measure/phases.ts';
 import { defineWorkload, milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { ClientFactory, FaultRule, Scenario, WorkloadPlan } from '../../../harness/core/model/target.ts';
 import type { Nanos, Operation } from '../../../harness/core/model/types.ts';
@@ -83,17 +85,31 @@ function pairs(plan: WorkloadPlan, thread: number, value: number, notBefore: Nan
   return { next: () => ({ kind: 'invoke', invocation, at: notBefore, next: read }) };
 }
 
+/** An acknowledged write, and the read that followed it. */
+interface ReadBack {
+  readonly write: Operation;
+  readonly read: Operation;
+}
+
+function readBacksOf(operations: readonly Operation[]): ReadBack[] {
+  const acknowledged = operations.filter((operation) => operation.action !== 'read' && succeeded(operation));
+  const writes = new Map(acknowledged.map((write) => [write.key, write]));
+  return operations.flatMap((read) => {
+    const write = writes.get(read.key);
+    return read.action === 'read' && write !== undefined ? [{ write, read }] : [];
+  });
+}
+
+const isFresh = ({ write, read }: ReadBack): boolean => [read.completion.output].flat().includes(write.input);
+
 /** The smallest sample in which finding no stale read means something. */
 const minReads = 50;
 
 const staleReads = (mayBeStale: boolean): Checker => ({
   name: 'stale-reads',
   check({ operations }) {
-    const succeeded = operations.filter(({ completion }) => completion.type === 'ok');
-    const writes = new Map(succeeded.filter(({ action }) => action !== 'read').map((write) => [write.key, write]));
-    const reads = succeeded.filter(({ action, key }) => action === 'read' && writes.has(key));
-    const writeOf = ({ key }: Operation): Operation => writes.get(key) as Operation;
-    const stale = reads.filter((read) => ![read.completion.output].flat().includes(writeOf(read).input));
+    const reads = readBacksOf(operations).filter(({ read }) => succeeded(read));
+    const stale = reads.filter((readBack) => !isFresh(readBack));
     const details = { stale: stale.length, reads: reads.length };
     const text = `${formatCount(stale.length)} of ${formatCount(reads.length)} reads missed an acknowledged write`;
     const [first] = stale;
@@ -101,18 +117,38 @@ const staleReads = (mayBeStale: boolean): Checker => ({
       return unknown(this.name, `only ${reads.length} reads followed an acknowledged write`, details);
     }
     if (first === undefined || mayBeStale) return measured(valid(this.name, text, details));
-    const write = writeOf(first);
-    const because = `Stale read: ${write.node} acknowledged a write to ${write.key} (operation ${write.index}), but the next read at ${first.node} missed it (operation ${first.index}).`;
-    const anomaly = { name: 'stale-read', because, operations: [write.index, first.index], at: first.calledAt };
+    const { write, read } = first;
+    const because = `Stale read: ${write.node} acknowledged a write to ${write.key} (operation ${write.index}), but the next read at ${read.node} missed it (operation ${read.index}).`;
+    const anomaly = { name: 'stale-read', because, operations: [write.index, read.index], at: read.calledAt };
     return invalid(this.name, [anomaly], `${text}. ${because}`, details);
   },
 });
 
+/** For `readsAtIsolatedNode`, if the other nodes should go on. Unless they do, the isolated one has nothing to miss. */
+export const readsBehindCut: Checker = {
+  name: 'reads-behind-cut',
+  check(history) {
+    const cuts = injectedFaults(history);
+    const isDuringCut = ({ calledAt }: Operation): boolean =>
+      cuts.some(({ from, until = history.endedAt }) => from <= calledAt && calledAt < until);
+    const unserved = readBacksOf(history.operations).filter((one) => isDuringCut(one.read) && !isFresh(one));
+    return unserved.length === 0
+      ? unknown(this.name, 'the isolated node had every acknowledged write, so no read could be stale')
+      : valid(
+          this.name,
+          `${formatCount(unserved.length)} reads asked the isolated node for a write that it could not return`,
+        );
+  },
+};
+
 /** Reads at the second node, which is cut off from the others for a part of the run. It takes the options of `readAfterWrite`. */
-export const readsAtIsolatedNode = (workloadOptions: NonNullable<Scenario['workloadOptions']>): Scenario => ({
+export const readsAtIsolatedNode = (
+  workloadOptions: NonNullable<Scenario['workloadOptions']>,
+  lasts: Nanos = seconds(2),
+): Scenario => ({
   ...writesUnder(
-    [{ nemesis: 'partition', options: { shape: 'isolate-random', node: 'n2' }, first: seconds(4), lasts: seconds(2) }],
-    seconds(9),
+    [{ nemesis: 'partition', options: { shape: 'isolate-random', node: 'n2' }, first: seconds(4), lasts }],
+    lasts + seconds(7),
   ),
   workload: readAfterWrite.name,
   workloadOptions,

@@ -1,8 +1,10 @@
 /** The probes that the configurations of Raft-based stores share. */
+import { formatDuration } from '../../../harness/core/measure/format.ts';
 import type { Deployment, NoProbe, Probe } from '../../../harness/core/model/configuration.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import type { JsonObject } from '../../../harness/core/model/types.ts';
-import { powerLoss, readsAtIsolatedNode, writesUnder } from './probes.ts';
+import type { JsonObject, Nanos } from '../../../harness/core/model/types.ts';
+import type { Checker } from '../../../harness/core/model/verdict.ts';
+import { powerLoss, readsAtIsolatedNode, readsBehindCut, writesUnder } from './probes.ts';
 
 type Advice = Pick<Probe, 'advice' | 'settings'>;
 
@@ -21,18 +23,17 @@ export function raftGuarantees(store: RaftStore): Deployment['guarantees'] {
   const { members, electionTimeoutMs, writeAction: action = 'add', duplicates } = store;
   const about = `${members === 1 ? 'the member loses' : 'all members lose'} power`;
   const power: Probe = { about, scenario: powerLoss(), ...store.power };
-  const staleReads =
-    members === 1
-      ? { notApplicable: 'there is one member' }
-      : {
-          about: 'clients read at a member that is cut off for 2 s',
-          scenario: readsAtIsolatedNode({ action }),
-          ...store.reads,
-        };
-  const shared = { 'power-loss': power, 'stale-reads': staleReads, duplicates };
+  const readsDuring = (cut: Nanos, checkers: readonly Checker[] = []): Probe => ({
+    about: `clients read at a member that is cut off for ${formatDuration(cut)}`,
+    // The member's return can start an election.
+    scenario: { ...readsAtIsolatedNode({ action }, cut), recoverWithin: seconds(60), checkers },
+    ...store.reads,
+  });
+  const shared = { 'power-loss': power, duplicates };
   if (members < 3) {
     return {
       ...shared,
+      'stale-reads': members === 1 ? { notApplicable: 'there is one member' } : readsDuring(seconds(2)),
       'failover-loss': { notApplicable: 'a majority cannot survive a failure with fewer than three members' },
       recovery: { ...power, advice: 'With three members, another one takes over without a restart.', settings: [] },
     };
@@ -46,6 +47,8 @@ export function raftGuarantees(store: RaftStore): Deployment['guarantees'] {
     );
   return {
     ...shared,
+    // If the member is the leader, the others take writes only after an election.
+    'stale-reads': readsDuring(lasts, [readsBehindCut]),
     'failover-loss': {
       about: 'the leader is cut off from the other members but not from its clients',
       scenario: failing('partition', { shape: 'isolate-primary' }),

@@ -1,0 +1,17 @@
+import { expect, test } from 'vitest';
+import { fail, fault, historyOf, info, ok } from '../../../checkers/lib/history.fixture.ts';
+import { readsBehindCut } from './probes.ts';
+
+const written = ok('write', 1, null, 10, 20);
+const timedOut = info('write', 1, 10, 20);
+
+test.each([
+  ['a refused read', 'valid', [written, fail('read', null, 30, 40)]],
+  ['a stale read', 'valid', [written, ok('read', null, null, 30, 40)]],
+  ['a write that still arrived', 'unknown', [written, ok('read', null, 1, 30, 40)]],
+  ['a write that was not acknowledged', 'unknown', [timedOut, ok('read', null, null, 30, 40)]],
+  ['a read after the heal', 'unknown', [written, fail('read', null, 110, 120)]],
+])('as evidence that an isolated node was asked, %s is %s', (_, validity, operations) => {
+  const history = historyOf({ operations, faults: [fault('partition', ['n2'], 0, 100)] });
+  expect(readsBehindCut.check(history).valid).toBe(validity);
+});
