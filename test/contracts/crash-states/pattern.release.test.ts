@@ -41,7 +41,8 @@ test('two causes with the same exit message each keep their name', async () => {
 });
 
 test('when the budget runs out, the estimate counts the states that are left', async () => {
-  const { text } = await crashStates({}, '--budget', '20s');
+  // A fast host would otherwise try all states in time.
+  const { text } = await crashStates({ BUG: 'starts-slowly' }, '--budget', '20s');
   const [, tried, all] = /(\d+) of (\d+) states tried/.exec(text) ?? [];
   expect(text).toContain(`The remaining ${Number(all) - Number(tried)} states would take`);
 });

@@ -9,6 +9,7 @@ const path = BUG === 'writes-elsewhere' ? '/dev/shm/log' : '/data/log';
 
 if (BUG === 'is-large') fs.writeFileSync('/data/large', Buffer.alloc(70 * 2 ** 20, 1));
 if (BUG === 'has-many-files') for (let count = 0; count < 600; count++) fs.writeFileSync(`/data/${count}`, '');
+if (BUG === 'starts-slowly') execFileSync('sleep', ['0.5']);
 if (BUG === 'never-starts') {
   console.error('Error: no licence');
   process.exit(2);
