@@ -2,7 +2,7 @@
 
 import type { SuiteResult } from '../harness/core/model/finding.ts';
 import { untestedOf } from '../harness/core/model/verdict.ts';
-import { hasUnacceptedDoubt } from '../harness/core/test/known.ts';
+import { hasUnacceptedDoubt } from '../harness/core/test/decide.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { HarnessError, messageWithHint } from '../harness/core/util/errors.ts';
 import { entriesOf } from '../reports/entries.ts';

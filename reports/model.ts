@@ -11,7 +11,8 @@ import {
   type SuiteResult,
   type TestResult,
 } from '../harness/core/model/finding.ts';
-import { type Anomaly, abstentionsOf, type CycleStep, measuresOf, untestedOf } from '../harness/core/model/verdict.ts';
+import { type Anomaly, abstentionsOf, type CycleStep, measuresOf } from '../harness/core/model/verdict.ts';
+import { isPartialPass } from '../harness/core/test/decide.ts';
 import { unacceptedIn } from '../harness/core/test/known.ts';
 import { pointTotals } from '../harness/core/test/points.ts';
 import { inVariant } from '../harness/core/test/test.ts';
@@ -38,11 +39,11 @@ function worstStatus({ tests }: Finding): DisplayStatus {
 }
 
 export function testStatus(result: TestResult): DisplayStatus {
-  const { outcome, failure, buggy, sweep } = result;
+  const { outcome, failure, buggy } = result;
   switch (outcome) {
     case 'PASS':
       if (ranBuggy(result)) return isSabotage(result) ? 'noticed' : 'reproduced';
-      return sweep?.partial === true || untestedOf(result.shown?.verdicts).length > 0 ? 'partial' : 'held';
+      return isPartialPass(result) ? 'partial' : 'held';
     case 'FAIL':
       if (failure === 'violation') return buggy === undefined || isSabotage(result) ? 'broken' : 'regressed';
       return isSabotage(result) ? 'not-noticed' : failure === 'missed' ? 'not-reproduced' : 'false-alarm';

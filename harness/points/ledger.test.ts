@@ -10,7 +10,7 @@ test('a point with a suspicion from a new stack does not count as passed in the 
   ledger.choose({ all: [suspected, clean], ordered: [suspected, clean] });
   ledger.emit({ type: 'tried', point: suspected, tried: { ...passed, suspicion: 'Two rows.' }, duration: 0 });
   ledger.emit({ type: 'tried', point: clean, tried: passed, duration: 0 });
-  ledger.emit({ type: 'closed', operations: 0, account: { partial: false, account: [], notes: [], details: {} } });
+  ledger.emit({ type: 'closed', operations: 0, account: { concerns: [], account: [], notes: [], details: {} } });
 
   expect(ledger.sweep()).toMatchObject({ partial: true, notes: ['Suspicion: Two rows. Point suspected'] });
   expect(passedPointsOf(ledger.sweep())).toEqual(['clean']);

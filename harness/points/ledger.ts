@@ -3,6 +3,7 @@
 import { milliseconds } from '../core/model/define.ts';
 import type { Nanos } from '../core/model/types.ts';
 import type { Anomaly } from '../core/model/verdict.ts';
+import { type Concern, concernsOf, decide } from '../core/test/decide.ts';
 import {
   type ExploreOptions,
   type PointInfo,
@@ -38,7 +39,7 @@ export class Ledger implements Supervisor {
   readonly #actions: readonly string[] | undefined;
   readonly #tally: () => Tally;
   readonly #results = new Map<string, PointResult>();
-  readonly #notes: string[] = [];
+  readonly #concerns: Concern[] = [];
   readonly #announced = new Set<string | undefined>();
   /** By the ID of a point that has no result yet. */
   readonly #unconfirmed = new Map<string, Unconfirmed>();
@@ -50,7 +51,7 @@ export class Ledger implements Supervisor {
   #isOffBudget = false;
   #plans = true;
   #hasUnplanned = false;
-  #account: Account = { partial: false, account: [], notes: [], details: {} };
+  #account: Account = { concerns: [], account: [], notes: [], details: {} };
   /** The points of the earlier runs and of this one. */
   #chosen: string[] = [];
   #isShortened: boolean;
@@ -87,7 +88,13 @@ export class Ledger implements Supervisor {
 
   endRun(reasons: readonly string[]): void {
     const unconfirmed = [...this.#unconfirmed.values()].map((one) => `${one.point}: ${this.#whyOpen(one)}`);
-    this.run.doubts = this.run.isDisplaced ? reasons : this.#withEvidence([...unconfirmed, ...reasons]);
+    const { doubts } = decide([...this.#account.concerns, ...this.#concerns]);
+    this.run.doubts = this.run.isDisplaced ? reasons : this.#withEvidence([...unconfirmed, ...reasons, ...doubts]);
+  }
+
+  /** Records something that keeps the test from being a plain pass. Its secrets must be masked. */
+  raise(concern: Concern): void {
+    this.#concerns.push(concern);
   }
 
   choose(round: Planned<PointInfo>): readonly PointInfo[] {
@@ -170,7 +177,8 @@ export class Ledger implements Supervisor {
     else if (type === 'violated') this.run.isViolated = true;
     else if (type === 'displaced') this.#displace();
     else if (type === 'interrupted') this.#interrupt();
-    else if (type === 'unfinished') this.#notes.push('The time budget left too little time to watch for late effects');
+    else if (type === 'unfinished')
+      this.raise({ kind: 'not-tried', because: 'The time budget left too little time to watch for late effects' });
     else if (type === 'closed') {
       this.run.operations = event.operations;
       // A later run does not try the earlier points again, so its account lacks their suspicions.
@@ -201,9 +209,10 @@ export class Ledger implements Supervisor {
     this.#runOut();
     if (current === undefined) return;
     this.update(current.id, { because: 'the time budget ran out during it' });
-    this.#notes.push(
-      `The time budget ended a try before its result${activity ? ` (${activity})` : ''}. Point ${current.id}`,
-    );
+    this.raise({
+      kind: 'not-tried',
+      because: `The time budget ended a try before its result${activity ? ` (${activity})` : ''}. Point ${current.id}`,
+    });
   }
 
   #noteUnconfirmed(difference: Unconfirmed): void {
@@ -253,19 +262,23 @@ export class Ledger implements Supervisor {
   /** The start of a stack cannot be cut short. */
   hasTimeForRun = (): boolean => this.#hasTime(this.#startTime);
 
-  sweep = (): Sweep => ({
-    ...this.#account,
-    partial:
-      this.#account.partial ||
-      this.#notes.length > 0 ||
-      this.#isShortened ||
-      this.#hasUnplanned ||
-      [...this.#results.keys()].some(this.#isOpen),
-    points: [...this.#results.values()].map(this.#asShown),
-    notes: this.#account.notes.concat(this.#notes, this.#budgetNote ?? []),
-    ...(this.#hasUnplanned && { hasUnplanned: true }),
-    ...(this.#options.list && { isListing: true }),
-  });
+  sweep = (): Sweep => {
+    const { concerns, account, notes, details } = this.#account;
+    const hasUntried = this.#isShortened || this.#hasUnplanned || [...this.#results.keys()].some(this.#isOpen);
+    // The totals show these, so they get no note.
+    const untried = concernsOf('not-tried', hasUntried ? ['Some points were not tried'] : []);
+    const { kind, doubts } = decide([...concerns, ...this.#concerns, ...untried]);
+    return {
+      partial: kind !== 'pass',
+      ...(doubts.length > 0 && { doubts }),
+      account,
+      notes: [...reasonsOf(concerns), ...notes, ...reasonsOf(this.#concerns)].concat(this.#budgetNote ?? []),
+      details,
+      points: [...this.#results.values()].map(this.#asShown),
+      ...(this.#hasUnplanned && { hasUnplanned: true }),
+      ...(this.#options.list && { isListing: true }),
+    };
+  };
 
   #isOpen = (id: string): boolean => this.#results.get(id)?.outcome === 'SKIPPED';
 
@@ -278,7 +291,7 @@ export class Ledger implements Supervisor {
     this.run.current = undefined;
     if (outcome === 'PASS' && this.#unconfirmed.has(id)) this.#options.status('that difference is no finding', true);
     if (outcome !== 'SKIPPED') this.#unconfirmed.delete(id);
-    if (note) this.#notes.push(`${note} Point ${id}`);
+    if (note) this.raise({ kind: 'not-tried', because: `${note} Point ${id}` });
     if (suspicion) this.#account = withSuspicions(this.#account, [{ point: id, because: suspicion }]);
     if (onNewStack) this.postponed.set(id, onNewStack);
     // A postponed point loses the reason for which it was skipped.
@@ -333,12 +346,13 @@ export class Ledger implements Supervisor {
   }
 }
 
+const reasonsOf = (concerns: readonly Concern[]): string[] => [...new Set(concerns.map(({ because }) => because))];
+
 function withSuspicions(account: Account, suspicions: readonly Suspicion[]): Account {
   if (suspicions.length === 0) return account;
   return {
     ...account,
-    partial: true,
-    notes: [...suspicions.map(suspicionNote), ...account.notes],
+    concerns: [...concernsOf('suspicion', suspicions.map(suspicionNote)), ...account.concerns],
     details: { ...account.details, suspicions: [...suspicions, ...suspicionsOf(account)] },
   };
 }

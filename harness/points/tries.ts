@@ -2,6 +2,7 @@
 
 import type { Anomaly } from '../core/model/verdict.ts';
 import { mapStrings } from '../core/secrets/records.ts';
+import { concernsOf } from '../core/test/decide.ts';
 import { groupsOf } from '../core/util/groups.ts';
 import { NotRewound } from '../service/changes/rewind.ts';
 import { areStrangers } from './check/answers.ts';
@@ -113,12 +114,14 @@ export class Tries {
     const results = new Map([...this.#sightings.asSuspicions(), ...this.#results]);
     const ofFlows = accountOfFlows(subject.baselines.flows, subject.steps(), results);
     const { mask } = this.#run.executor.controls;
-    const own = mapStrings(subject.account(this.#planned), mask);
+    const { concerns, ...texts } = subject.account(this.#planned);
+    const own = mapStrings(texts, mask);
+    const ownConcerns = concerns.map(({ kind, because }) => ({ kind, because: mask(because) }));
     const leftOut = [...this.#leftOut].map((reason) => mask(`Some points were not tried, because ${reason}`));
     return {
-      partial: own.partial || ofFlows.partial || leftOut.length > 0,
+      concerns: [...ownConcerns, ...concernsOf('not-tried', leftOut), ...ofFlows.concerns],
       account: [...ofFlows.account, ...own.account],
-      notes: [...own.notes, ...leftOut, ...ofFlows.notes],
+      notes: [...own.notes, ...ofFlows.notes],
       details: { ...ofFlows.details, ...own.details },
     };
   }

@@ -54,7 +54,7 @@ export async function learnWritten(
     routine: new Set([...flows.writingReads.values()].flatMap(({ calls }) => calls.map(statementOf))),
     steps: () => all,
     currentId: (id) => id,
-    account: () => ({ partial: false, account: rewinding ? [rewinding.account()] : [], notes: [], details: {} }),
+    account: () => ({ concerns: [], account: rewinding ? [rewinding.account()] : [], notes: [], details: {} }),
   };
 }
 

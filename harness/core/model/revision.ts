@@ -4,7 +4,7 @@
  */
 import type { HistoryHeader } from './types.ts';
 
-export const currentRevision = 3;
+export const currentRevision = 4;
 
 const firstRevisionWith = {
   /** The steps of a contract's scenario vary with the seed. */
@@ -35,6 +35,8 @@ const firstRevisionWith = {
   answerNotes: 3,
   /** The evidence of a fault has `torn`. */
   tornEvidence: 3,
+  /** The scenarios of a lock go on after a late grant, and ask until they have evidence. */
+  lockEvidence: 4,
 };
 
 export const runsWith = (change: keyof typeof firstRevisionWith, { revision = 0 }: HistoryHeader): boolean =>

@@ -1,8 +1,7 @@
 /** Tells the violations that `knownFailures` accepts from the others, which the reports must show first. */
 
-import type { Finding, KnownViolation, RunResult } from '../model/finding.ts';
+import type { KnownViolation, RunResult } from '../model/finding.ts';
 import type { Anomaly } from '../model/verdict.ts';
-import type { Sweep } from './points.ts';
 
 export const isKnown = ({ name, id }: Pick<Anomaly, 'name' | 'id'>, known: readonly KnownViolation[] = []): boolean =>
   known.some(({ anomaly, finding }) => allows(anomaly, name) && allows(finding, id));
@@ -18,10 +17,3 @@ export const firstUnaccepted = (
   runs: readonly RunResult[],
   known: readonly KnownViolation[] | undefined,
 ): RunResult | undefined => runs.find((run) => known === undefined || unacceptedIn(run, known).length > 0) ?? runs[0];
-
-/** A known failure accepts neither a point without a verdict, which may be another bug, nor a failure of the user's suite. */
-export function hasUnacceptedDoubt({ accepted, tests }: Finding): boolean {
-  const isInDoubt = ({ points, details }: Sweep): boolean =>
-    points.some(({ outcome }) => outcome === 'INCONCLUSIVE') || Object(details.suite).isFailureUnexpected === true;
-  return accepted !== undefined && tests.some(({ sweep }) => sweep !== undefined && isInDoubt(sweep));
-}

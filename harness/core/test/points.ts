@@ -110,6 +110,8 @@ export interface PointResult extends PointInfo {
 export interface Sweep {
   /** Some points were not tried, or something that may matter has none. */
   readonly partial: boolean;
+  /** Why the test is inconclusive even if all its findings are known failures. */
+  readonly doubts?: readonly string[];
   readonly points: readonly PointResult[];
   /** The test ended before it had planned all of its points. */
   readonly hasUnplanned?: boolean;

@@ -109,11 +109,12 @@ it('a failure that the host cannot repeat is one suspicion, and one in the first
   const suspected = results.filter(({ outcome }) => outcome === 'INCONCLUSIVE').map(({ id }) => id);
   expect(suspected.sort()).toEqual(['add/truncate:db/kill', 'compact/truncate:db/kill']);
   expect(search.account()).toMatchObject({
-    partial: true,
-    notes: [
-      expect.stringMatching(/^Suspicion: .*empty file.*cannot mount ext4.*truncate:db\/kill$/),
-      expect.stringMatching(/^Note: .*very first start/),
-      expect.stringMatching(/^No full disk was tried/),
+    concerns: [
+      {
+        kind: 'suspicion',
+        because: expect.stringMatching(/^Suspicion: .*empty file.*cannot mount ext4.*truncate:db\/kill$/),
+      },
     ],
+    notes: [expect.stringMatching(/^Note: .*very first start/), expect.stringMatching(/^No full disk was tried/)],
   });
 });

@@ -2,7 +2,8 @@
 
 import { counted } from '../../core/measure/format.ts';
 import type { Nanos } from '../../core/model/types.ts';
-import type { PointResult } from '../../core/test/points.ts';
+import { concernsOf } from '../../core/test/decide.ts';
+import { type PointResult, suspicionNote } from '../../core/test/points.ts';
 import { asserted, lastItem } from '../../core/util/asserted.ts';
 import { groupsOf } from '../../core/util/groups.ts';
 import { OutOfTime } from '../budget.ts';
@@ -100,7 +101,7 @@ export class Search {
       .map(({ point, because }) => ({ point, because }));
     const fileOperations = trace.operations.filter(({ kind }) => kind !== 'send').length;
     return {
-      partial: suspicions.length > 0,
+      concerns: concernsOf('suspicion', suspicions.map(suspicionNote)),
       account: [
         `Recorded ${counted(history.operations.length, 'operation')} with ${counted(fileOperations, 'file operation')}.`,
         ...(this.#unrepeated > 0
@@ -110,7 +111,9 @@ export class Search {
           : []),
       ],
       notes: [
-        ...remarks.map(({ kind, because, point }) => `${openings[kind]} ${because} Point ${point}`),
+        ...remarks
+          .filter(({ kind }) => kind !== 'suspicion')
+          .map(({ kind, because, point }) => `${openings[kind]} ${because} Point ${point}`),
         ...(this.#whyNoFullDisk === undefined ? [] : [`No full disk was tried, because ${this.#whyNoFullDisk}`]),
       ],
       details: { suspicions, fileOperations, maxValueBytes: this.#run.maxSize },

@@ -2,6 +2,7 @@
 
 import { counted } from '../../core/measure/format.ts';
 import { stepIdOf, stepNameOf } from '../../core/model/flow-step.ts';
+import { concernsOf } from '../../core/test/decide.ts';
 import { groupsOf } from '../../core/util/groups.ts';
 import type { FlowPoint } from '../model.ts';
 import { type Account, listed } from '../report/account.ts';
@@ -33,45 +34,42 @@ export function accountOfSuite(
   const limits = flows.unstaged.filter(({ variant }) => variant?.name === 'at-limit');
   const replayedCalls = [...rewinding.replayed.values()].flatMap(({ profile }) => profile.calls);
   const strays = strayWritesOf(between, replayedCalls, flows.profile);
+  const omitted = (opening: string, areGaps: boolean): string[] =>
+    groupsOf(
+      leftOut.filter(({ isGap }) => isGap === areGaps),
+      ({ because }) => because,
+    ).flatMap((same) =>
+      listed(
+        `${opening}, because ${same[0].because}`,
+        same.map(({ request }) => request),
+      ),
+    );
   const gaps = [
-    ...strays,
-    ...leftOut.filter(({ isGap }) => isGap),
-    ...unread,
-    ...shortened,
-    ...withFiles,
-    ...limits,
-    ...rewinding.wear.hangs,
+    ...(failure === undefined ? [] : [`${failure} What it did was tested`]),
+    ...(usedHttps ? ['Not tested, because they cannot be recorded: the requests that used HTTPS'] : []),
+    ...listed('Not tested, because no replayed request makes these writes', strays),
+    ...omitted('Not tested', true),
+    ...listed(
+      'No read of the suite shows a change by these other than a time, so wrong data is only a suspicion',
+      unread,
+    ),
+    ...listed('Replayed without some of their recorded writes, which were taken for those of a job', [
+      ...new Set(shortened.map(({ request }) => request.route)),
+    ]),
+    ...listed('These change files, which are compared only as far as a read shows them', withFiles),
+    ...listed(
+      'The application stopped answering, as it does if it leaks connections, and was restarted at',
+      rewinding.wear.hangs,
+    ),
+    ...(limits.length === 0 ? [] : [`Not tested at a limit: ${counted(limits.length, 'pair')}`]),
   ];
   return {
-    partial: failure !== undefined || usedHttps || gaps.length > 0,
+    concerns: concernsOf('not-tried', gaps),
     account: [
       `Recorded ${counted(requests.length, 'request')}, with ${counted(writes.length, 'write')} of ${counted(shapes, 'shape')}.`,
       ...byWay.map((same) => `Replayed ${counted(same.length, 'write')} after ${same[0].way.name}.`),
     ],
-    notes: [
-      ...(failure === undefined ? [] : [`${failure} What it did was tested`]),
-      ...(usedHttps ? ['Not tested, because they cannot be recorded: the requests that used HTTPS'] : []),
-      ...listed('Not tested, because no replayed request makes these writes', strays),
-      ...groupsOf(leftOut, ({ because, isGap }) => because + isGap).flatMap((same) =>
-        listed(
-          `${same[0].isGap ? 'Not tested' : 'Left out'}, because ${same[0].because}`,
-          same.map(({ request }) => request),
-        ),
-      ),
-      ...listed(
-        'No read of the suite shows a change by these other than a time, so wrong data is only a suspicion',
-        unread,
-      ),
-      ...listed('Replayed without some of their recorded writes, which were taken for those of a job', [
-        ...new Set(shortened.map(({ request }) => request.route)),
-      ]),
-      ...listed('These change files, which are compared only as far as a read shows them', withFiles),
-      ...listed(
-        'The application stopped answering, as it does if it leaks connections, and was restarted at',
-        rewinding.wear.hangs,
-      ),
-      ...listed('Not rewound', unrewound),
-    ],
+    notes: [...omitted('Left out', false), ...listed('Not rewound', unrewound)],
     details: {
       suite: {
         requests: requests.length,

@@ -7,6 +7,7 @@ import { shownNameOf, stepIdOf } from '../../core/model/flow-step.ts';
 import type { History, JsonObject, Nanos, Operation } from '../../core/model/types.ts';
 import type { Anomaly } from '../../core/model/verdict.ts';
 import { mapStrings } from '../../core/secrets/records.ts';
+import { type Concern, concernsOf } from '../../core/test/decide.ts';
 import { type Sweep, suspicionNote } from '../../core/test/points.ts';
 import { groupsOf } from '../../core/util/groups.ts';
 import { refusalOf } from '../../service/actions/answers.ts';
@@ -17,7 +18,11 @@ import { type Coverage, describeOmissions, effectOf } from '../learn/coverage.ts
 import type { Fact, FlowPoint, Profile, StepProfile } from '../model.ts';
 import { pairName } from './finding.ts';
 
-export type Account = Omit<Sweep, 'points'>;
+/** What a run says about itself. Its `notes` do not affect the result. */
+export interface Account extends Pick<Sweep, 'account' | 'notes' | 'details'> {
+  /** They are printed before the notes. */
+  readonly concerns: readonly Concern[];
+}
 
 /** What a point of a flow showed. Only a `finding` fails it. */
 export type Result =
@@ -126,8 +131,6 @@ export function accountOfFlows(
       ),
     ),
     ...listed('A read showed an old value, and then repaired itself', expired),
-    ...listed('Not observed', unobserved),
-    ...listed('Not compared, because the same requests do not always change them in the same way', unsteady),
     ...listed(
       'Not compared, because they change without a step',
       ignored.background.filter((name) => !flows.changedByReads.has(name)),
@@ -152,10 +155,14 @@ export function accountOfFlows(
           `At ${errors} ${errors === 1 ? 'point' : 'points'}, a request got a server error or no answer, and left the data right`,
         ]),
   ];
+  const gaps = [
+    ...listed('Not observed', unobserved),
+    ...listed('Not compared, because the same requests do not always change them in the same way', unsteady),
+  ];
   return {
-    partial: unobserved.length + suspicions.length + unsteady.length > 0,
+    concerns: [...concernsOf('suspicion', suspicions.map(suspicionNote)), ...concernsOf('not-tried', gaps.map(mask))],
     account: observer.account,
-    notes: [...suspicions.map(suspicionNote), ...notes.map(mask)],
+    notes: notes.map(mask),
     details: { suspicions, unobserved, ignored, unstaged, unlimited: Object.fromEntries(flows.unlimited) },
   };
 }
@@ -188,13 +195,15 @@ export function accountOfCalls(calls: Coverage, watched: Nanos, remarks: readonl
     `${formatCount(reads)} for the invariants`,
     `${formatCount(leftOut)} left out`,
   ];
+  const harmless = omissions.filter((omission) => effectOf(omission) === 'none');
+  const gaps = omissions.filter((omission) => effectOf(omission) !== 'none');
   return {
-    partial: omissions.some((omission) => effectOf(omission) !== 'none'),
+    concerns: concernsOf('not-tried', describeOmissions(gaps)),
     account: [
       `Recorded ${formatCount(recorded)} ${recorded === 1 ? 'call' : 'calls'}: ${counts.join(', ')}.`,
       ...(watched === 0 ? [] : [`Watched ${formatDuration(watched)} for late effects.`]),
     ],
-    notes: [...describeOmissions(omissions), ...remarks],
+    notes: [...describeOmissions(harmless), ...remarks],
     details: { calls: calls as unknown as JsonObject, watchedMilliseconds: Math.round(watched / 1e6) },
   };
 }

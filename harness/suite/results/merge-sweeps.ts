@@ -10,6 +10,7 @@ export function mergeSweeps(sweeps: readonly NonNullable<TestResult['sweep']>[])
     first && {
       ...first,
       partial: sweeps.some(({ partial }) => partial),
+      ...(sweeps.some(({ doubts }) => doubts) && { doubts: sweeps.flatMap(({ doubts = [] }) => doubts) }),
       ...(sweeps.some(({ hasUnplanned }) => hasUnplanned) && { hasUnplanned: true }),
       points: sweeps.flatMap(({ points }) => points),
       // A shard whose service did not start has no account.
