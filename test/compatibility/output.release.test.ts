@@ -6,6 +6,7 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } fr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import { provideImages } from '../examples/images.ts';
 import { run } from '../testing/program.ts';
 import { readRecord, restoreRun } from './records.ts';
 
@@ -16,7 +17,7 @@ interface Output {
   readonly stored: readonly unknown[];
 }
 
-const recorded = ['1f1cbc9', 'df2d2cfd', '7f2163ce', 'bd3bd5ce'].flatMap((commit) =>
+const recorded = ['1f1cbc9', 'df2d2cfd', '7f2163ce', 'bd3bd5ce', '5dab48c2'].flatMap((commit) =>
   Object.entries(readRecord<Record<string, Output & { words: string[] }>>(`${commit}-output.json.gz`)),
 );
 
@@ -61,6 +62,36 @@ it('a generated history that bd3bd5ce stored replays as it was', async () => {
     operations: 2998,
     hash: 'c8aa15ede7c15b69',
   });
+});
+
+it.each([
+  [
+    'a history in episodes',
+    '5dab48c2',
+    'journal-generated.generated.fixed.0x00000001.jsonl',
+    'generated.config.ts',
+    { anomalies: ['inconsistent-offsets', 'nonmonotonic-send'], operations: 3040, hash: '7dfa7a218741e271' },
+  ],
+  [
+    "a module's history",
+    '5dab48c2-module',
+    'quota-false-limiting.heavy-neighbor.fixed.0x00000001.jsonl',
+    'module.config.ts',
+    { anomalies: ['over-admission'], operations: 51, hash: '8fc380c2edff6733' },
+  ],
+])('%s that 5dab48c2 stored replays as it was', async (_, record, file, config, expected) => {
+  const { out } = await run(['replay', join(restoreRun(record, folder), file), '--config', config, '--json'], folder);
+  expect(JSON.parse(out)).toMatchObject(expected);
+});
+
+it('a store fails again on a disk that 5dab48c2 kept', async () => {
+  await provideImages(['node:lts-slim'], () => {});
+  const history = join(restoreRun('5dab48c2-disk', folder), 'store-crash-states.crash-states.fixed.jsonl');
+  for (const command of ['check', 'replay']) {
+    const { code, out, err } = await run([command, history, '--config', 'store.config.ts', '--json'], folder);
+    expect(code, err).toBe(1);
+    expect(out).toContain('power/write:journal.txt');
+  }
 });
 
 /** Their text depends on the machine, the time or the course of a run. */

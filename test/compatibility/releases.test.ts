@@ -108,6 +108,7 @@ const samples: Readonly<Record<string, unknown>> = {
   build: true,
   scenario: 'user-returns',
   nights: 'nights',
+  allowSuiteFailure: true,
 } satisfies root.Config;
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-releases-'));
@@ -121,77 +122,80 @@ const missing = (expected: Lists, actual: (group: string) => readonly string[] |
     return names.filter((name) => !present.includes(name)).map((name) => `${group}: ${name}`);
   });
 
-describe.each(['34a9c90', 'e7ee2eb', '1f1cbc9', 'df2d2cfd', '7f2163ce', 'bd3bd5ce'])('release %s', (commit) => {
-  const release = readRecord<Release>(`${commit}.json`);
+describe.each(['34a9c90', 'e7ee2eb', '1f1cbc9', 'df2d2cfd', '7f2163ce', 'bd3bd5ce', '5dab48c2'])(
+  'release %s',
+  (commit) => {
+    const release = readRecord<Release>(`${commit}.json`);
 
-  it('every value is still exported', () => {
-    expect(missing(release.values, (name) => Object.keys(modules[name] ?? {}))).toEqual([]);
-  });
-
-  it('every checker, nemesis, workload and fault plan builder keeps its name', () => {
-    expect(missing(release.members, (name) => Object.keys(Reflect.get(root, name)))).toEqual([]);
-  });
-
-  it('every pattern and flaw keeps its name', () => {
-    const patterns = Object.values(targets).flatMap((target): readonly root.FailurePattern[] => target.patterns);
-    const flawsOf = (id: string) => patterns.find((pattern) => pattern.id === id)?.flaws.map(({ name }) => name);
-    expect(missing(release.patterns, flawsOf)).toEqual([]);
-  });
-
-  it('every command accepts its flags, with or without a value as before', async () => {
-    const parse = vi.spyOn(Command.prototype, 'parseAsync');
-    await runCli(folder, ['--version']);
-    const program = parse.mock.contexts[0] as Command;
-    parse.mockRestore();
-    const spellings = ({ short, long, required, optional, variadic }: Option): string[] =>
-      [short, long].filter(Boolean).map((flag) => `${flag} ${JSON.stringify({ required, optional, variadic })}`);
-    const expected = Object.entries(release.flags).map(([name, all]) => [
-      name,
-      all.flatMap((flags) => spellings(new Option(flags))),
-    ]);
-    const flagsOf = (name: string) =>
-      program.commands.find((command) => command.name() === name)?.options.flatMap(spellings);
-    expect(missing(Object.fromEntries(expected), flagsOf)).toEqual([]);
-  });
-
-  it('every setting is read from the config file and from the environment', async () => {
-    const file = join(folder, `${commit}.config.mjs`);
-    const entries = release.settings.map((key) => [key, samples[key]]);
-    const definitions = { targets: [], workloads: [], nemeses: [], builtIn: true, knownFailures: [] };
-    writeFileSync(file, `export default ${JSON.stringify({ ...definitions, ...Object.fromEntries(entries) })};`);
-    const config: Readonly<Record<string, unknown>> = { ...(await loadConfig(file)) };
-    for (const key of release.settings) {
-      const fromConfig = resolveSettings({}, {}, { [key]: config[key] });
-      const fromEnvironment = resolveSettings({}, { [variableOf(key)]: String(samples[key]) }, {});
-      expect(Object.values(fromConfig.origins), key).toContain('config');
-      expect(fromEnvironment.settings, key).toEqual(fromConfig.settings);
-    }
-  });
-
-  describe('a stored run', () => {
-    const run = restoreRun(commit, folder);
-    const history = (variant: string): string => join(run, `lock-double-grant.no-fencing.${variant}.jsonl`);
-
-    it('can be reported', async () => {
-      expect(await runCli(folder, ['report', run])).toMatchObject({ code: 0, err: '' });
-      expect(readFileSync(join(run, 'lock-double-grant.html'), 'utf8')).toContain('no-fencing');
-      expect(existsSync(join(run, 'index.html'))).toBe(true);
+    it('every value is still exported', () => {
+      expect(missing(release.values, (name) => Object.keys(modules[name] ?? {}))).toEqual([]);
     });
 
-    it.each([
-      ['flawed', 1],
-      ['shrunk', 1],
-      ['fixed', 0],
-    ])('keeps the verdict of its %s history', async (variant, code) => {
-      expect(await runCli(folder, ['check', history(variant)])).toMatchObject({ code });
+    it('every checker, nemesis, workload and fault plan builder keeps its name', () => {
+      expect(missing(release.members, (name) => Object.keys(Reflect.get(root, name)))).toEqual([]);
     });
 
-    it('can be replayed', async () => {
-      const { out } = await runCli(folder, ['replay', history('fixed'), '--json']);
-      expect(JSON.parse(out)).toMatchObject({ valid: 'valid' });
+    it('every pattern and flaw keeps its name', () => {
+      const patterns = Object.values(targets).flatMap((target): readonly root.FailurePattern[] => target.patterns);
+      const flawsOf = (id: string) => patterns.find((pattern) => pattern.id === id)?.flaws.map(({ name }) => name);
+      expect(missing(release.patterns, flawsOf)).toEqual([]);
     });
-  });
-});
+
+    it('every command accepts its flags, with or without a value as before', async () => {
+      const parse = vi.spyOn(Command.prototype, 'parseAsync');
+      await runCli(folder, ['--version']);
+      const program = parse.mock.contexts[0] as Command;
+      parse.mockRestore();
+      const spellings = ({ short, long, required, optional, variadic }: Option): string[] =>
+        [short, long].filter(Boolean).map((flag) => `${flag} ${JSON.stringify({ required, optional, variadic })}`);
+      const expected = Object.entries(release.flags).map(([name, all]) => [
+        name,
+        all.flatMap((flags) => spellings(new Option(flags))),
+      ]);
+      const flagsOf = (name: string) =>
+        program.commands.find((command) => command.name() === name)?.options.flatMap(spellings);
+      expect(missing(Object.fromEntries(expected), flagsOf)).toEqual([]);
+    });
+
+    it('every setting is read from the config file and from the environment', async () => {
+      const file = join(folder, `${commit}.config.mjs`);
+      const entries = release.settings.map((key) => [key, samples[key]]);
+      const definitions = { targets: [], workloads: [], nemeses: [], builtIn: true, knownFailures: [] };
+      writeFileSync(file, `export default ${JSON.stringify({ ...definitions, ...Object.fromEntries(entries) })};`);
+      const config: Readonly<Record<string, unknown>> = { ...(await loadConfig(file)) };
+      for (const key of release.settings) {
+        const fromConfig = resolveSettings({}, {}, { [key]: config[key] });
+        const fromEnvironment = resolveSettings({}, { [variableOf(key)]: String(samples[key]) }, {});
+        expect(Object.values(fromConfig.origins), key).toContain('config');
+        expect(fromEnvironment.settings, key).toEqual(fromConfig.settings);
+      }
+    });
+
+    describe('a stored run', () => {
+      const run = restoreRun(commit, folder);
+      const history = (variant: string): string => join(run, `lock-double-grant.no-fencing.${variant}.jsonl`);
+
+      it('can be reported', async () => {
+        expect(await runCli(folder, ['report', run])).toMatchObject({ code: 0, err: '' });
+        expect(readFileSync(join(run, 'lock-double-grant.html'), 'utf8')).toContain('no-fencing');
+        expect(existsSync(join(run, 'index.html'))).toBe(true);
+      });
+
+      it.each([
+        ['flawed', 1],
+        ['shrunk', 1],
+        ['fixed', 0],
+      ])('keeps the verdict of its %s history', async (variant, code) => {
+        expect(await runCli(folder, ['check', history(variant)])).toMatchObject({ code });
+      });
+
+      it('can be replayed', async () => {
+        const { out } = await runCli(folder, ['replay', history('fixed'), '--json']);
+        expect(JSON.parse(out)).toMatchObject({ valid: 'valid' });
+      });
+    });
+  },
+);
 
 it('a night that bd3bd5ce stored is compared, and is the same night as its result', () => {
   const nights = mkdtempSync(join(folder, 'nights-'));
