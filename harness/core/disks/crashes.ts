@@ -1,6 +1,16 @@
 /** The crashes that are tried at one moment, and the disks that they leave. Each can also be brought about on a real file system. */
 import { lastItem } from '../util/asserted.ts';
-import { type ByteRange, changedPages, type Disk, diskOf, type FileId, filesIn, pageSize, wholeFile } from './disk.ts';
+import {
+  type ByteRange,
+  type Content,
+  changedPages,
+  type Disk,
+  diskOf,
+  type FileId,
+  filesIn,
+  pageSize,
+  wholeFile,
+} from './disk.ts';
 import { type PageCache, resized, writtenBack } from './page-cache.ts';
 
 export type Crash =
@@ -43,22 +53,30 @@ export function crashesAt(cache: PageCache): Crash[] {
 }
 
 export function diskAfter(cache: PageCache, crash: Crash): Disk {
-  if (isKill(crash)) {
-    return diskOf(cache.names, (file) => {
-      const { previous, current } = cache.file(file);
-      const isCut = crash.kind === 'torn-kill' && crash.file === file;
-      return isCut ? writtenBack(previous, current, { from: 0, to: crash.offset }) : current;
-    });
+  return isKill(crash) ? diskAfterKill(cache, crash) : diskAfterPowerLoss(cache, crash);
+}
+
+function diskAfterKill(cache: PageCache, crash: Crash): Disk {
+  function contentOf(file: FileId): Content {
+    const { previous, current } = cache.file(file);
+    const isCut = crash.kind === 'torn-kill' && crash.file === file;
+    return isCut ? writtenBack(previous, current, { from: 0, to: crash.offset }) : current;
   }
+  return diskOf(cache.names, contentOf, cache.times);
+}
+
+function diskAfterPowerLoss(cache: PageCache, crash: Crash): Disk {
   const { commitsJournal, ranges } = writeBackOf(cache, crash);
-  return diskOf(commitsJournal ? cache.names : cache.durableNames, (file) => {
+  function contentOf(file: FileId): Content {
     const { current, synced, truncated } = cache.file(file);
     // The last page would differ only beyond the stored size, and so make an equal disk look like another one.
     if (!commitsJournal && hasOnlyAppends(cache, file)) return synced;
     let stored = commitsJournal ? truncated : synced;
     for (const range of ranges) if (range.file === file) stored = writtenBack(stored, current, range);
     return commitsJournal ? stored : resized(stored, synced.size);
-  });
+  }
+  if (commitsJournal) return diskOf(cache.names, contentOf, cache.times);
+  return diskOf(cache.durableNames, contentOf, { ...cache.times, ...cache.syncedTimes });
 }
 
 /** @param crash a power loss */

@@ -28,9 +28,14 @@ export interface Entry {
 /** By path, such as `./wal/1.log`. The data folder itself is `.`. */
 export type Names = Readonly<Record<string, Entry>>;
 
+/** When each file was last modified, in milliseconds since 1970. */
+export type Times = Readonly<Record<FileId, number>>;
+
 export interface Disk {
   readonly names: Names;
   readonly files: Readonly<Record<FileId, Content>>;
+  /** A file without one counts as new. */
+  readonly times?: Times;
 }
 
 /** Up to but not including `to`. */
@@ -46,6 +51,7 @@ export interface Changes {
   readonly names?: Readonly<Record<string, Entry | null>>;
   /** The new size of each changed file, and its changed pages. */
   readonly files?: Disk['files'];
+  readonly times?: Times;
 }
 
 export const callsOnNames = ['open', 'mkdir', 'link', 'rename', 'remove', 'chmod', 'truncate'] as const;
@@ -108,7 +114,8 @@ export const pathOfFile = (names: Names, file: FileId): string | undefined =>
 
 export const parentOf = (path: string): string => path.replace(/\/[^/]*$/, '');
 
-export const diskOf = (names: Names, contentOf: (file: FileId) => Content): Disk => ({
+export const diskOf = (names: Names, contentOf: (file: FileId) => Content, times: Times = {}): Disk => ({
   names,
+  times,
   files: Object.fromEntries(filesIn(names).map((file) => [file, contentOf(file)])),
 });

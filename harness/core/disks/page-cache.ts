@@ -3,7 +3,7 @@
  *
  * - A sync of a file stores its pages and its size. Until then, each page may or may not be written back.
  * - Changes of names become durable in their order. A sync of a folder stores those up to its own last change, and a sync of a file
- *   those up to its creation or the last change of its size.
+ *   those up to its creation or the last change of its size. ext4 and XFS do the latter, but fsync(2) does not promise it.
  *
  * ext4 and XFS often store more, so a failure in this model is only a suspicion.
  */
@@ -23,6 +23,7 @@ import {
   pageOf,
   pageSize,
   parentOf,
+  type Times,
   wholeFile,
   withChange,
   withNames,
@@ -43,6 +44,9 @@ export interface CachedFile {
 export class PageCache {
   names: Names;
   durableNames: Names;
+  times: Times;
+  /** The modification time of each file at its last sync. */
+  readonly syncedTimes: Record<FileId, number>;
   readonly operations: FileOperation[] = [];
   readonly #files = new Map<FileId, CachedFile>();
   /** The number of operations whose names are durable. */
@@ -50,7 +54,9 @@ export class PageCache {
   /** What that number becomes with a sync of a file, or of the folder with this path. */
   readonly #commits = new Map<FileId | string, number>();
 
-  constructor({ names, files }: Disk) {
+  constructor({ names, files, times = {} }: Disk) {
+    this.times = times;
+    this.syncedTimes = { ...times };
     this.names = names;
     this.durableNames = names;
     for (const [file, content] of numbered(files)) this.#files.set(file, clean(content));
@@ -66,8 +72,9 @@ export class PageCache {
   file = (file: FileId): CachedFile => this.#files.get(file) ?? clean(emptyFile);
 
   apply(operation: FileOperation): void {
-    const { kind, path, file, range = wholeFile, names, files } = operation;
+    const { kind, path, file, range = wholeFile, names, files, times } = operation;
     this.operations.push(operation);
+    if (times !== undefined) this.times = { ...this.times, ...times };
     if (names !== undefined) {
       this.names = withNames(this.names, names);
       for (const changed of Object.keys(names)) this.#commits.set(parentOf(changed), this.operations.length);
@@ -114,6 +121,8 @@ export class PageCache {
       return !isSizeStored || numbered(pages).some(([page]) => !overlaps(range, page));
     });
     this.#files.set(file, { ...cached, synced, truncated: synced, unsynced });
+    const time = this.times[file];
+    if (time !== undefined) this.syncedTimes[file] = time;
   }
 
   #commit(count: number): void {

@@ -10,6 +10,8 @@ const launcher = [
   ...[`${folder}/perl`, '-I', folder, `${folder}/launcher.pl`],
 ];
 const oneDay = 86_400e9;
+/** A restarted container has a new network namespace, in which no closed connection blocks the server's port. */
+const noTimeWait = { 'net.ipv4.tcp_max_tw_buckets': '0' };
 
 export async function withLauncher(
   engine: Engine,
@@ -20,6 +22,7 @@ export async function withLauncher(
   const usualCommand = options.Entrypoint?.length ? [] : image.Cmd;
   const entryPoint = [options.Entrypoint ?? image.Entrypoint ?? []].flat().filter((word) => word !== '');
   const command = options.Cmd?.length ? options.Cmd : usualCommand;
+  const hasOwnNetwork = !options.HostConfig?.NetworkMode?.startsWith('container:');
   return {
     ...options,
     Entrypoint: launcher,
@@ -30,7 +33,11 @@ export async function withLauncher(
     Volumes: { ...options.Volumes, [folder]: {} },
     // The engine does not know of the starts, so the health check is run after each of them instead.
     Healthcheck: { ...options.Healthcheck, Interval: oneDay },
-    HostConfig: { ...options.HostConfig, Init: false },
+    HostConfig: {
+      ...options.HostConfig,
+      Init: false,
+      ...(hasOwnNetwork && { Sysctls: { ...options.HostConfig?.Sysctls, ...noTimeWait } }),
+    },
   };
 }
 

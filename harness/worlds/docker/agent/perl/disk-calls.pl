@@ -2,6 +2,7 @@
 use strict;
 use constant {
   SYS_umount2 => 166, SYS_sync_file_range => 277, SYS_setns => 308, SYS_open_tree => 428, SYS_move_mount => 429,
+  SYS_fcntl => 72, SYS_pidfd_open => 434, SYS_pidfd_getfd => 438, F_GETFL => 3, F_SETFL => 4, O_DIRECT => 0x4000,
   SEEK_DATA => 3, SEEK_HOLE => 4, SYNC_FILE_RANGE_WRITE_AND_WAIT => 7, AT_FDCWD => -100,
   CLONE_NEWNS => 0x20000, OPEN_TREE_CLONE => 1, MOVE_MOUNT_F_EMPTY_PATH => 4, UMOUNT_NOFOLLOW => 8,
 };
@@ -25,6 +26,13 @@ my %calls = (
   'write-back' => sub {
     my ($from, $to) = @_;
     syscall(SYS_sync_file_range, 0, $from + 0, $to - $from, SYNC_FILE_RANGE_WRITE_AND_WAIT) == 0 or die "$!\n";
+  },
+  # Turns O_DIRECT off for an open file of another process.
+  buffer => sub {
+    my ($pid, $descriptor) = @_;
+    my $file = syscall(SYS_pidfd_getfd, syscall(SYS_pidfd_open, $pid + 0, 0), $descriptor + 0, 0);
+    die "pidfd_getfd: $!\n" if $file < 0;
+    syscall(SYS_fcntl, $file, F_SETFL, syscall(SYS_fcntl, $file, F_GETFL) & ~O_DIRECT) == 0 or die "fcntl: $!\n";
   },
   # Mounts a folder of the agent in a container.
   attach => sub {

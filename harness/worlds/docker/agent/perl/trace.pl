@@ -3,16 +3,17 @@
 #
 #   Order                               Report
 #   watch SOCKETS NUMBER:POSITION...    watching THREADS, and from then on: call THREAD NUMBER ARGUMENT...
+#   list                                threads THREAD...
 #   set THREAD REGISTER VALUE
 #   finish THREAD                       done THREAD RESULT
 #   resume THREAD
 #                                       gone THREAD
 #
 # After `call` and `done`, the thread waits for an order. POSITION says which argument is a descriptor, if any. Such a call is
-# reported only for a file or a folder, and for a socket if SOCKETS is 1.
+# reported only for a file or a folder, and for a network socket if SOCKETS is 1.
 use strict;
 use Ptrace;
-use constant { SYS_rt_sigprocmask => 14, SYS_signalfd => 282, SIG_BLOCK => 0, SIGCHLD => 17, STOPS_PER_TURN => 64 };
+use constant { SYS_rt_sigprocmask => 14, SYS_getxattr => 191, SYS_signalfd => 282, SIG_BLOCK => 0, SIGCHLD => 17, STOPS_PER_TURN => 64 };
 
 my ($wants_sockets, %watched, %finishing);
 
@@ -22,6 +23,7 @@ my %orders = (
     %watched = map { split /:/, $_, 2 } @_;
     printf "watching %d\n", scalar keys %traced;
   },
+  list   => sub { print join(' ', 'threads', keys %traced), "\n" },
   set    => \&set_register,
   resume => \&go,
   finish => sub {
@@ -31,14 +33,23 @@ my %orders = (
   },
 );
 
+# An event loop wakes itself through such a socket, which must not be taken for its answer.
+sub is_unix_socket {
+  my ($path) = @_;
+  my ($attribute, $protocol) = ('system.sockprotoname', "\0" x 32);
+  syscall(SYS_getxattr, $path, $attribute, $protocol, length $protocol);
+  return $protocol =~ /^UNIX/;
+}
+
 sub is_watched {
   my ($thread, $number, @arguments) = @_;
   my $position = $watched{$number};
   return 0 unless defined $position;
   return 1 if $position eq '';
   my $descriptor = $arguments[$position] & 0xffffffff;
-  stat "/proc/$thread/fd/$descriptor" or return 0;
-  return -f _ || -d _ || ($wants_sockets && -S _);
+  my $path = "/proc/$thread/fd/$descriptor";
+  stat $path or return 0;
+  return -f _ || -d _ || ($wants_sockets && -S _ && !is_unix_socket($path));
 }
 
 sub handle_stop {

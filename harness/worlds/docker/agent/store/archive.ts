@@ -26,7 +26,7 @@ const scratch = '/journal/archive';
 const manifest = 'inherited.json';
 
 /** Returns the archive in Base64. @param lastInherited the pages up to this one were there before the first start */
-export async function pack({ names, files }: Disk, pages: Pages, lastInherited: PageId): Promise<string> {
+export async function pack({ names, files, times }: Disk, pages: Pages, lastInherited: PageId): Promise<string> {
   const part = (file: FileId, isInherited: boolean): Content => {
     const { size, pages: all } = files[file] as Content;
     const chosen = numbered(all).filter(([, id]) => (isInherited ? id <= lastInherited : id > lastInherited));
@@ -39,10 +39,10 @@ export async function pack({ names, files }: Disk, pages: Pages, lastInherited: 
   emptyScratch();
   mkdirSync(`${scratch}/data`);
   new Folder(scratch, 'data').lay(
-    diskOf(Object.fromEntries(written), (file) => part(file, false)),
+    diskOf(Object.fromEntries(written), (file) => part(file, false), times),
     pages,
   );
-  const inherited = diskOf(names, (file) => part(file, true));
+  const inherited = diskOf(names, (file) => part(file, true), times);
   writeFileSync(`${scratch}/${manifest}`, JSON.stringify({ ...inherited, checksum: checksumOf(inherited, pages) }));
   const options = ['--create', '--sparse', '--numeric-owner', '--directory', scratch];
   const { stdout } = await execa('tar', [...options, 'data', manifest], { encoding: 'buffer' });
@@ -58,13 +58,14 @@ export async function unpack(archive: string, pages: Pages): Promise<Disk | unde
   );
   if (inherited.checksum !== checksumOf(inherited, pages)) return undefined;
   const written = new Mirror(new Folder(scratch, 'data'), pages).disk();
-  return diskOf(inherited.names, (file) => {
+  function contentOf(file: FileId): Content {
     const own = written.names[pathOfFile(inherited.names, file) as string]?.file;
     return withChange(
       own === undefined ? emptyFile : (written.files[own] as Content),
       inherited.files[file] as Content,
     );
-  });
+  }
+  return diskOf(inherited.names, contentOf, inherited.times);
 }
 
 /** Short, so that it does not give away a file that has only a password. */

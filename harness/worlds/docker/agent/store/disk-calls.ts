@@ -3,7 +3,7 @@ import { perlProgram } from '../perl.ts';
 
 /** Makes one of the calls of `perl/disk-calls.pl`, and returns its output. @param file an open descriptor */
 export function diskCall(
-  name: 'extents' | 'write-back' | 'attach' | 'detach',
+  name: 'extents' | 'write-back' | 'buffer' | 'attach' | 'detach',
   values: readonly (string | number)[],
   file?: number,
 ): string {

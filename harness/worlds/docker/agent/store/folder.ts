@@ -6,6 +6,7 @@ import {
   lchownSync,
   linkSync,
   lstatSync,
+  lutimesSync,
   mkdirSync,
   openSync,
   readdirSync,
@@ -65,7 +66,7 @@ export class Folder {
   }
 
   /** Replaces the content. No process may use the folder, and nothing may be mounted inside it. */
-  lay({ names, files }: Disk, pages: Pages): void {
+  lay({ names, files, times = {} }: Disk, pages: Pages): void {
     this.#enter('.', (folder) => {
       for (const name of readdirSync(pathOf(folder))) rmSync(pathOf(folder, name), { recursive: true });
     });
@@ -84,6 +85,8 @@ export class Folder {
       } else {
         firstPaths.set(file, path);
         this.#at(path, (place) => createFile(place, entry, files[file] as Content, pages));
+        const time = times[file];
+        if (time !== undefined) this.#at(path, (place) => lutimesSync(place, time / 1000, time / 1000));
       }
     }
   }

@@ -37,6 +37,8 @@ export class Mirror {
   /** Only the files that have a name, because an inode is used again. */
   #byInode = new Map<number, FileId>();
   #created = 0;
+  readonly #times = new Map<FileId, number>();
+  readonly #newTimes = new Map<FileId, number>();
 
   /** @throws Error if the folder is over its limits, as does each look */
   constructor(folder: Folder, pages: Pages) {
@@ -45,7 +47,14 @@ export class Mirror {
     this.lookAtNames();
   }
 
-  disk = (): Disk => diskOf(this.names, (file) => this.#contents.get(file) as Content);
+  disk = (): Disk => diskOf(this.names, (file) => this.#contents.get(file) as Content, Object.fromEntries(this.#times));
+
+  /** Returns the modification times that the looks since the last call have seen to change. */
+  takeNewTimes(): Changes {
+    const times = Object.fromEntries(this.#newTimes);
+    this.#newTimes.clear();
+    return numbered(times).length > 0 ? { times } : {};
+  }
 
   fileWith = (inode: number): FileId | undefined => this.#byInode.get(inode);
 
@@ -66,6 +75,7 @@ export class Mirror {
       names[path] = { mode: stats.mode & permissionBits, uid: stats.uid, gid: stats.gid, ...defined({ file, target }) };
       if (file === undefined) continue;
       byInode.set(stats.ino, file);
+      this.#noteTime(file, stats.mtimeMs);
       if (this.#contents.get(file)?.size !== stats.size) resized.add(file);
     }
     const paths = Object.keys({ ...this.names, ...names });
@@ -86,7 +96,8 @@ export class Mirror {
     const pages = new Map(numbered(before.pages).filter(([position]) => !overlaps(range, position)));
     const room = maxPages - this.#pagesBeside(file);
     const after = this.#folder.withFile(path, (descriptor): Content => {
-      const { size } = fstatSync(descriptor);
+      const { size, mtimeMs } = fstatSync(descriptor);
+      this.#noteTime(file, mtimeMs);
       for (const [position, id] of this.#pages.read(descriptor, { from: range.from, to: Math.min(size, range.to) })) {
         pages.set(position, id);
         if (pages.size > room) throw new Error(`its data folder holds more than ${folderLimits.mebibytes} MiB`);
@@ -99,6 +110,11 @@ export class Mirror {
     this.#contents.set(file, withChange(before, change));
     this.#pageCounts.set(file, pages.size);
     return { files: { [file]: change } };
+  }
+
+  #noteTime(file: FileId, time: number): void {
+    if (this.#times.get(file) !== time) this.#newTimes.set(file, time);
+    this.#times.set(file, time);
   }
 
   #pagesBeside(file: FileId): number {

@@ -7,18 +7,27 @@ const families = ['', '6'];
 /** A row whose state is not LISTEN. */
 const connectionRow = /^ *\d+: \S+ \S+ (?!0A)\w\w /m;
 
+export interface Sockets {
+  listensOn(port: number): boolean;
+  /** Whether the command has left no TCP socket behind. */
+  areClosed(): boolean;
+}
+
 /** Call it while the command does not run. @param pid any process of the container */
-export function createPortCheck(pid: number): (port: number) => boolean {
-  function socketsOf(family: string): number {
+export function socketsOf(pid: number): Sockets {
+  function countOf(family: string): number {
     const counts = unless(['ENOENT'], () => readFileSync(`/proc/${pid}/net/sockstat${family}`, 'utf8'));
     return counts === undefined ? 0 : Number(/^TCP6?: inuse (\d+)/m.exec(counts)?.[1]);
   }
-  const idle = families.map(socketsOf);
-  return (port) =>
-    families
-      .filter((family, position) => socketsOf(family) !== idle[position])
-      .flatMap((family) => listenersIn(using(openSync(`/proc/${pid}/net/tcp${family}`, 'r'), readListeners)))
-      .some((open) => open.port === port && !open.local);
+  const idle = families.map(countOf);
+  const familiesInUse = (): string[] => families.filter((family, position) => countOf(family) !== idle[position]);
+  return {
+    areClosed: () => familiesInUse().length === 0,
+    listensOn: (port) =>
+      familiesInUse()
+        .flatMap((family) => listenersIn(using(openSync(`/proc/${pid}/net/tcp${family}`, 'r'), readListeners)))
+        .some((open) => open.port === port && !open.local),
+  };
 }
 
 /** They come first in the table. */

@@ -1,4 +1,8 @@
-/** Records what traced processes do to their data folder. It lets one call through at a time, so the trace has one order. */
+/**
+ * Records what traced processes do to their data folder. Calls overlap (see `delays.ts`), but each takes effect at one moment between
+ * its start and its end. The trace has the order of those moments, which is also the order in which the kernel gets the calls.
+ */
+import { statSync } from 'node:fs';
 import { constants } from 'node:os';
 import {
   type Changes,
@@ -13,8 +17,10 @@ import {
 } from '../../../../core/disks/disk.ts';
 import { type Aim, bytesOf, isAimedAt } from '../../../../core/disks/traced-store.ts';
 import { defined } from '../../../../core/util/defined.ts';
+import { unless } from '../files/confined.ts';
 import { pathIn } from '../tracer/decode.ts';
 import type { FileCall, Observer } from '../tracer/tracer.ts';
+import { type Delays, isSync } from './delays.ts';
 import type { Mirror } from './mirror.ts';
 
 type Seen = Omit<FileOperation, 'at'>;
@@ -29,6 +35,10 @@ export class Recorder implements Observer {
   readonly #fillDisk: () => Promise<void>;
   readonly #trace: FileTrace & { readonly operations: FileOperation[] };
   readonly #mapped = new Set<FileId>();
+  readonly #delays: Delays;
+  /** The syncs that have started and not ended. `early` and `late` say on which side of another thread's change one takes effect. */
+  readonly #syncs = new Map<FileCall, 'undecided' | 'early' | 'late'>();
+  #overlaps = 0;
   #turn: Promise<void> = Promise.resolve();
   #isFrozen = false;
   #hasFilledDisk = false;
@@ -36,20 +46,27 @@ export class Recorder implements Observer {
   #aim: Aim | undefined;
 
   /** @param folder as the processes see it */
-  constructor(folder: string, mirror: Mirror, fillDisk: () => Promise<void>) {
+  constructor(folder: string, mirror: Mirror, delays: Delays, fillDisk: () => Promise<void>) {
     this.mirror = mirror;
     this.#folder = folder;
+    this.#delays = delays;
     this.#fillDisk = fillDisk;
     this.#trace = { initial: mirror.disk(), operations: [] };
   }
 
   onCall = async (call: FileCall, stopped: Promise<void>): Promise<void> => {
     if (!this.#mayMatter(call)) return;
+    if (isSync(call)) this.#syncs.set(call, 'undecided');
+    const takesTime = isSync(call) || (call.kind !== 'map' && pathIn(this.#folder, call) !== undefined);
+    if (takesTime) await this.#delays.hold(call);
     let isHeld = true;
     await this.#inTurn(async () => {
+      const isRecorded = this.#syncs.get(call) === 'early';
+      this.#syncs.delete(call);
       this.#lookAt(this.#mapped);
+      if (takesTime) await this.#orderSyncsAround(call);
       if (this.#isFrozen) return;
-      await this.#record(call.kind === 'write' ? (call.refreshed() ?? call) : call);
+      if (!isRecorded) await this.#record(call.refreshed() ?? call);
       isHeld = this.#isFrozen && call.kind !== 'send';
     });
     if (isHeld) await stopped;
@@ -85,8 +102,29 @@ export class Recorder implements Observer {
 
   /** A path may lead into the folder through a link. An `open` elsewhere may block, as that of a pipe does. */
   #mayMatter(call: FileCall): boolean {
-    if (call.kind === 'sync-all' || pathIn(this.#folder, call) !== undefined) return true;
+    if (pathIn(this.#folder, call) !== undefined) return true;
+    if (call.kind === 'sync-all') return this.#syncsFolder(call);
     return call.descriptor === undefined && call.kind !== 'open' && call.kind !== 'sync';
+  }
+
+  /** Whether a `sync` or a `syncfs` includes the folder's file system. */
+  #syncsFolder({ thread, stats }: FileCall): boolean {
+    if (stats === undefined) return true;
+    return stats.dev === unless(['ENOENT', 'ESRCH'], () => statSync(`/proc/${thread}/root${this.#folder}`).dev);
+  }
+
+  /**
+   * Lets every second running sync that could store this change take effect before it. A program can rely on neither order: the
+   * sync may miss the change, and the change may reach the disk before the data of the sync.
+   */
+  async #orderSyncsAround(change: FileCall): Promise<void> {
+    for (const [sync, order] of this.#syncs) {
+      if (this.#isFrozen || order !== 'undecided' || !couldStore(sync, change)) continue;
+      const isEarly = this.#overlaps % 2 === 0;
+      this.#overlaps++;
+      this.#syncs.set(sync, isEarly ? 'early' : 'late');
+      if (isEarly) await this.#record(sync.refreshed() ?? sync);
+    }
   }
 
   #inTurn(action: () => Promise<void>): Promise<void> {
@@ -129,7 +167,7 @@ export class Recorder implements Observer {
     const changes = this.mirror.lookAtFile(file, range);
     const written = this.#hasFilledDisk ? writtenIfRefused(result, bytesOf(write)) : undefined;
     if (hasChanges(changes) || written !== undefined) this.#add({ ...write, ...changes, ...defined({ written }) });
-    if (call.isSynced) this.#add({ ...write, kind: 'sync' });
+    if (call.isSynced && result !== undefined) this.#add({ ...write, kind: 'sync' });
   }
 
   async #recordSync(call: FileCall, kind: 'sync' | 'sync-all'): Promise<void> {
@@ -178,13 +216,20 @@ export class Recorder implements Observer {
   }
 
   #add(operation: Seen): void {
-    this.#trace.operations.push({ at: Number(process.hrtime.bigint()), ...operation });
+    this.#trace.operations.push({ at: Number(process.hrtime.bigint()), ...operation, ...this.mirror.takeNewTimes() });
     if (this.#aim === undefined || !isAimedAt(this.#aim, operation)) return;
     this.#aim = { ...this.#aim, occurrence: this.#aim.occurrence - 1 };
     if (this.#aim.occurrence > 0) return;
     this.hasReachedAim = true;
     this.#isFrozen = true;
   }
+}
+
+function couldStore(sync: FileCall, change: FileCall): boolean {
+  if (isSync(change)) return false;
+  if (sync.kind === 'sync-all') return true;
+  const isOnName = change.descriptor === undefined;
+  return sync.stats?.isDirectory() ? isOnName : !isOnName && sync.path === change.path;
 }
 
 function writtenIfRefused(result: number | undefined, wanted: number | undefined): number | undefined {

@@ -8,14 +8,19 @@ import { mountsBelow } from '../disk/storage.ts';
 import type { StoreRequests } from '../protocol.ts';
 import { type Tracing, trace } from '../tracer/tracer.ts';
 import { pack, unpack } from './archive.ts';
+import { Delays } from './delays.ts';
 import { diskCall } from './disk-calls.ts';
+import { withDriveCache } from './drive-cache.ts';
 import { Folder } from './folder.ts';
 import { Launcher } from './launcher.ts';
 import { Mirror } from './mirror.ts';
 import { Pages } from './pages.ts';
-import { createPortCheck } from './port.ts';
+import { type Sockets, socketsOf } from './port.ts';
 import { mountRealDisk, type RealDisk } from './real-disk.ts';
 import { Recorder } from './recorder.ts';
+
+/** The longest that Linux delays an acknowledgement, with a margin. */
+const maxClosingMs = 250;
 
 /** @param pid the container's first process */
 export async function openStore(pid: number | undefined, path: string): Promise<StoreRequests> {
@@ -31,7 +36,7 @@ class Store implements StoreRequests {
   readonly #path: string;
   readonly #folder: Folder;
   readonly #pages = new Pages('/journal/pages');
-  readonly #isOpen: (port: number) => boolean;
+  readonly #sockets: Sockets;
   readonly #initial: Disk;
   readonly #lastInitialPage: PageId;
   #recording: { readonly recorder: Recorder; readonly tracing: Tracing } | undefined;
@@ -40,19 +45,21 @@ class Store implements StoreRequests {
   constructor(launcher: Launcher, path: string) {
     this.#launcher = launcher;
     this.#path = path;
-    this.#isOpen = createPortCheck(launcher.pid);
+    this.#sockets = socketsOf(launcher.pid);
     this.#folder = new Folder(`/proc/${launcher.pid}/root`, path);
     this.#initial = this.#newMirror().disk();
     this.#lastInitialPage = this.#pages.count;
   }
 
-  start(): Promise<void> {
+  async start(): Promise<void> {
+    // A connection that is still closing keeps a server without SO_REUSEADDR from its port.
+    await within(maxClosingMs, this.#sockets.areClosed);
     const needsSyncs = this.#recording !== undefined || this.#mounted !== undefined;
     return this.#launcher.start(needsSyncs ? 'start' : 'start-without-syncs');
   }
 
   async awaitPort(port: number, limitMs: number): Promise<boolean> {
-    const hasEnded = await within(limitMs, () => this.#hasExited() || this.#isOpen(port));
+    const hasEnded = await within(limitMs, () => this.#hasExited() || this.#sockets.listensOn(port));
     return hasEnded && !this.#hasExited();
   }
 
@@ -92,8 +99,10 @@ class Store implements StoreRequests {
   async record(): Promise<void> {
     await this.lay(this.#initial);
     await this.#mounted?.sync();
-    const recorder = new Recorder(this.#path, this.#newMirror(), () => this.#realDisk().fill());
-    this.#recording = { recorder, tracing: await trace([this.#launcher.pid], recorder) };
+    const { pid } = this.#launcher;
+    const recorder = new Recorder(this.#path, this.#newMirror(), new Delays(pid), () => this.#realDisk().fill());
+    const observer = this.#mounted === undefined ? recorder : withDriveCache(recorder, this.#path);
+    this.#recording = { recorder, tracing: await trace([pid], observer) };
   }
 
   aim = async (aim: Aim): Promise<void> => this.#recorder().aim(aim);

@@ -21,11 +21,13 @@ export interface DecodedCall {
   readonly range?: { readonly from: number; readonly to: number };
   /** A write that returns only when its data is durable. */
   readonly isSynced?: boolean;
+  /** A write that bypasses the page cache. */
+  readonly isDirect?: boolean;
   /** An `open` that empties the file. */
   readonly truncates?: boolean;
 }
 
-const { O_APPEND, O_CREAT, O_DSYNC, O_TRUNC } = constants;
+const { O_APPEND, O_CREAT, O_DIRECT, O_DSYNC, O_TRUNC } = constants;
 const AT_FDCWD = -100;
 const MAP_SHARED = 1;
 const PROT_WRITE = 2;
@@ -94,16 +96,21 @@ function decodeOpen(call: RawCall): DecodedCall | undefined {
   return { kind: 'open', path: pathOf(call), truncates: call.type === systemCalls.creat || hasFlag(call, O_TRUNC) };
 }
 
-function decodeWrite(call: RawCall, descriptor: number, { size }: Stats): Pick<DecodedCall, 'range' | 'isSynced'> {
+function decodeWrite(
+  call: RawCall,
+  descriptor: number,
+  { size }: Stats,
+): Pick<DecodedCall, 'range' | 'isSynced' | 'isDirect'> {
   const info = readFileSync(`/proc/${call.thread}/fdinfo/${descriptor}`, 'utf8');
   const openFlags = Number(`0o${/^flags:\s+(\d+)/m.exec(info)?.[1]}`);
   const isSynced = (openFlags & O_DSYNC) !== 0 || hasFlag(call, RWF_DSYNC | RWF_SYNC);
-  if (call.type.count === undefined) return { isSynced };
+  const isDirect = (openFlags & O_DIRECT) !== 0;
+  if (call.type.count === undefined) return { isSynced, isDirect };
 
   let from = Number(/^pos:\s+(\d+)/m.exec(info)?.[1]);
   if (call.type.offset !== undefined && argument(call, 'offset') >= 0) from = argument(call, 'offset');
   if ((openFlags & O_APPEND) !== 0 || hasFlag(call, RWF_APPEND)) from = size;
-  return { isSynced, range: { from, to: lengthsOf(call).reduce((sum, length) => sum + length, from) } };
+  return { isSynced, isDirect, range: { from, to: lengthsOf(call).reduce((sum, length) => sum + length, from) } };
 }
 
 function lengthsOf(call: RawCall): number[] {

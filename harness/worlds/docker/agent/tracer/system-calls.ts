@@ -1,8 +1,8 @@
 /** The system calls of x86-64 that act on files. */
 import type { RecordedCall } from '../../../../core/disks/disk.ts';
 
-/** `write-back` starts to store data, but promises nothing. */
-export type CallKind = RecordedCall | 'write-back' | 'map' | 'close';
+/** `write-back` starts to store data, but promises nothing. `advise` may do that too. */
+export type CallKind = RecordedCall | 'write-back' | 'advise' | 'map' | 'close';
 
 /** The optional fields are positions among the arguments. */
 export interface SystemCall {
@@ -55,12 +55,14 @@ export const systemCalls = {
   fchown: { number: 93, kind: 'chmod', descriptor: 0 },
   lchown: { number: 94, kind: 'chmod', path: 0 },
   fchownat: { number: 260, kind: 'chmod', folder: 0, path: 1 },
+  utimensat: { number: 280, kind: 'chmod' },
   fsync: { number: 74, kind: 'sync', descriptor: 0 },
   fdatasync: { number: 75, kind: 'sync', descriptor: 0 },
   msync: { number: 26, kind: 'sync', flags: 2 },
   sync: { number: 162, kind: 'sync-all' },
   syncfs: { number: 306, kind: 'sync-all', descriptor: 0 },
   sync_file_range: { number: 277, kind: 'write-back', descriptor: 0 },
+  fadvise64: { number: 221, kind: 'advise', descriptor: 0 },
   mmap: { number: 9, kind: 'map', descriptor: 4, flags: 3 },
   close: { number: 3, kind: 'close', descriptor: 0 },
   dup2: { number: 33, kind: 'close', descriptor: 1 },

@@ -12,6 +12,8 @@ import { type CallKind, registers, type SystemCall, systemCalls } from './system
 
 export interface FileCall extends DecodedCall {
   readonly thread: number;
+  /** Resolves to all traced threads, including this one. */
+  listThreads(): Promise<readonly number[]>;
   /** The call as it is now. While it was held, another thread may have moved the end of its file. */
   refreshed(): FileCall | undefined;
   /** Lets the kernel perform it. The thread stays stopped. Resolves to the result, or to undefined if the thread is gone. */
@@ -57,6 +59,7 @@ class Tracer {
   readonly #observers = new Set<{ readonly kinds: readonly CallKind[]; notify(call: FileCall): Promise<void> }>();
   readonly #heldCalls = new Set<Promise<void>>();
   readonly #awaitedCounts: ((threads: number) => void)[] = [];
+  readonly #awaitedLists: ((threads: readonly number[]) => void)[] = [];
   readonly #awaitedResults = new Map<number, (result: number | undefined) => void>();
 
   constructor(pids: readonly number[]) {
@@ -116,11 +119,19 @@ class Tracer {
     });
   }
 
+  #listThreads: FileCall['listThreads'] = () =>
+    new Promise((resolve) => {
+      this.#awaitedLists.push(resolve);
+      this.#order('list');
+    });
+
   #onReport(line: string): void {
     const [report, ...words] = line.split(' ');
     const [first, second, ...values] = words.map(Number) as [number, ...number[]];
     if (report === 'watching') {
       this.#awaitedCounts.shift()?.(first);
+    } else if (report === 'threads') {
+      this.#awaitedLists.shift()?.(words.map(Number));
     } else if (report === 'call') {
       const held = this.#hold({ thread: first, type: callsByNumber.get(second as number) as SystemCall, values });
       this.#heldCalls.add(held);
@@ -161,7 +172,9 @@ class Tracer {
     const refreshed: FileCall['refreshed'] = () => {
       try {
         const decoded = decode(raw);
-        return decoded && { ...decoded, thread, refreshed, perform, performPart, answer };
+        return (
+          decoded && { ...decoded, thread, listThreads: this.#listThreads, refreshed, perform, performPart, answer }
+        );
       } catch {
         // The thread has been killed, or the kernel will refuse the call too.
         return undefined;
