@@ -4,6 +4,7 @@
  */
 import { counted, formatCount } from '../measure/format.ts';
 import type { Driver } from '../model/driver.ts';
+import type { KnownViolation } from '../model/finding.ts';
 import type { History, JsonObject, Nanos, NodeEvent } from '../model/types.ts';
 import type { Anomaly, Verdict } from '../model/verdict.ts';
 import type { Outcome } from './outcome.ts';
@@ -38,6 +39,8 @@ export interface Replayed {
 export interface ExploreOptions extends PointSelection {
   /** The user has asked for this very test, so it is refused if it would be skipped. */
   readonly isNamed?: boolean;
+  /** What `knownFailures` accepts of this test. */
+  readonly known?: readonly KnownViolation[] | undefined;
   /** Whether this shard tries the point. */
   isOwn(id: string): boolean;
   /** @param isStep a new step has begun, which is worth a line in a log */

@@ -41,7 +41,10 @@ export function createCauseSearch(
     return [moment.step, moment.isAnswered, isTorn(crash), digestOf(disk)].join();
   }
 
-  /** A try's own kill may do harm by chance, which says nothing about a failure that showed before that kill. */
+  /**
+   * Tries a crash, and resolves to whether its failure can explain the original one. A known wrong answer explains no other failure, and
+   * the harm of a try's own kill explains none that showed before that kill.
+   */
   async function fails(position: number, crash: Crash, original: Failure): Promise<boolean> {
     const moment = moments[position];
     if (moment === undefined) return false;
@@ -51,7 +54,8 @@ export function createCauseSearch(
       results.set(key, failure);
     }
     const result = results.get(key);
-    return result !== undefined && (original.followsOwnKill || !result.followsOwnKill);
+    if (result === undefined || (result.mayBeKnown && !original.mayBeKnown)) return false;
+    return original.followsOwnKill || !result.followsOwnKill;
   }
 
   /** If a kill does harm from an answer on, the cause is what was not yet written. The operation before the answer is chance. */

@@ -48,7 +48,7 @@ export async function check(run: StoreRun, { history, crashedAt, outage }: Past,
   const session = new Session(run, patience);
   copyPart(session.recorder, history, { from: 0, to: crashedAt });
   session.beginOutage(outage, crashedAt + 1);
-  const mayRefuse = store.mayRefuse(session.soFar());
+  const mayRefuse = !outage.mustRecover && store.mayRefuse(session.soFar());
   const random = controls.random.split('check');
   const small = session.clientWith(random, oddNumbersAbove(10));
   const large = maxSize > largeSize ? session.clientWith(random, oddNumbersAbove(largeSize)) : small;
@@ -64,10 +64,14 @@ export async function check(run: StoreRun, { history, crashedAt, outage }: Past,
       await store.compact?.(small);
     }
   });
-  if (failure === undefined) failure = await killAndRead(session, small);
+  if (failure === undefined || failure.mayBeKnown) {
+    const later = await killAndRead(session, small);
+    if (later !== undefined && (failure === undefined || !later.mayBeKnown)) failure = later;
+  }
   const checked = { history: session.soFar() };
   if (failure === undefined) return checked;
-  const isRefusal = failure.kind !== 'wrong' && !failure.servesDamagedData;
+  // By its own kill, the store had accepted the files and acknowledged new writes.
+  const isRefusal = failure.kind !== 'wrong' && !failure.servesDamagedData && !failure.followsOwnKill;
   return mayRefuse && isRefusal ? { ...checked, refusal: failure } : { ...checked, failure };
 }
 

@@ -4,7 +4,15 @@ import { seconds } from '../../core/model/define.ts';
 import type { Controls } from '../../core/model/driver.ts';
 import type { Nanos } from '../../core/model/types.ts';
 import { measured, type Verdict, valid } from '../../core/model/verdict.ts';
-import { type ExploreOptions, type Explorer, type PointInfo, pointTotals, type Sweep } from '../../core/test/points.ts';
+import type { Concern } from '../../core/test/decide.ts';
+import {
+  type ExploreOptions,
+  type Explorer,
+  type PointInfo,
+  type PointResult,
+  pointTotals,
+  type Sweep,
+} from '../../core/test/points.ts';
 import { asserted, itemAt } from '../../core/util/asserted.ts';
 import { assert, errorMessage, HarnessError, Refusal } from '../../core/util/errors.ts';
 import type { Store } from '../../service/contracts/store.ts';
@@ -12,8 +20,12 @@ import { suggestion } from '../../service/mistakes.ts';
 import { OutOfTime, type Tally, withinBudget } from '../budget.ts';
 import { Ledger } from '../ledger.ts';
 import { noSuchPoint } from '../plan/selection.ts';
-import { show, testName } from './findings.ts';
-import { learn } from './learn.ts';
+import type { Tried } from '../run.ts';
+import { DataElsewhere } from './baseline.ts';
+import { addFinding, show, testName } from './findings.ts';
+import { type Learned, learn } from './learn.ts';
+import { notesOnNewNames } from './new-names.ts';
+import { Observations, unreported } from './observations.ts';
 import { plan, type StatePoint } from './plan.ts';
 import { type KeptPoint, keptPointsOf, tryKept } from './replay.ts';
 import { type FollowUp, Search } from './search.ts';
@@ -40,6 +52,8 @@ export class StoreExplorer implements Explorer {
   readonly #kept: readonly KeptPoint[];
   /** How many states of each point have been tried. */
   readonly #tried = new Map<string, number>();
+  readonly #observations = new Observations();
+  readonly #notes: string[] = [];
   #points: readonly StatePoint[] = [];
   #tally: Tally = { unit: 'state', tried: 0, left: 0 };
   #search: Search | undefined;
@@ -63,12 +77,19 @@ export class StoreExplorer implements Explorer {
     return async (controls) => {
       this.#ledger.started();
       try {
-        this.#ledger.endRun(await this.#drive(controls));
+        await this.#drive(controls);
       } catch (error) {
         if (!(error instanceof Untestable)) throw error;
-        this.#skipped = controls.mask(error.message).replace(/\.$/, '');
-        if (this.#options.isNamed) throw untestable(this.#skipped);
+        const reason = controls.mask(error.message).replace(/\.$/, '');
+        const anomalies = error.cause instanceof DataElsewhere ? [] : this.#observations.takeAnomalies();
+        if (anomalies.length === 0) return this.#skip(reason);
+        this.#raise(controls, [
+          ...anomalies.map((anomaly) => unreported('wrong-answer', anomaly)),
+          { kind: 'no-evidence', because: `No crash was tried: ${reason}` },
+        ]);
       }
+      this.#raise(controls, this.#observations.failedHooks());
+      this.#ledger.endRun([]);
       return this.#ledger.run.doubts;
     };
   };
@@ -94,7 +115,7 @@ export class StoreExplorer implements Explorer {
     const totals = new Map(this.#points.map(({ id, states }) => [id, states.length]));
     for (const { id } of this.#kept) totals.set(id, 1);
     const points = sweep.points.map((point) => ({
-      ...(this.#search?.withSuspicion(point) ?? point),
+      ...this.#asShown(point),
       states: {
         tried: this.#tried.get(point.id) ?? 0,
         all: asserted(totals.get(point.id), 'each point is planned or kept'),
@@ -102,49 +123,82 @@ export class StoreExplorer implements Explorer {
     }));
     const ofReplay =
       this.#kept.length > 0 ? ['Only the kept disks were tried. To try all states, run the test again'] : [];
-    return { ...sweep, points, notes: [...sweep.notes, ...ofReplay] };
+    return { ...sweep, points, notes: [...sweep.notes, ...this.#notes, ...ofReplay] };
   }
 
-  /** Resolves to the reasons why the run is inconclusive. */
-  async #drive(given: Controls): Promise<readonly string[]> {
+  #asShown(point: PointResult): PointResult {
+    const result = this.#search?.withSuspicion(point) ?? point;
+    const isUntested = result.outcome === 'PASS' && this.#observations.hasNeverSucceeded(point.action);
+    return isUntested ? { ...result, outcome: 'SKIPPED', because: 'its hook never succeeded' } : result;
+  }
+
+  /** Returns the run's doubts, which are none. @throws Refusal if the user has named the test */
+  #skip(reason: string): readonly string[] {
+    this.#skipped = reason;
+    if (this.#options.isNamed) throw untestable(reason);
+    return [];
+  }
+
+  #raise({ mask }: Controls, concerns: readonly Concern[]): void {
+    for (const { kind, because } of concerns) this.#ledger.raise({ kind, because: mask(because) });
+  }
+
+  async #drive(given: Controls): Promise<void> {
     const node = given.tracedStore;
     assert(node !== undefined, 'the world has no traced store');
     const { controls } = withinBudget(given, this.#ledger);
-    const run: StoreRun = { controls, node, store: this.#store, maxSize: 0, longestWait: 0 };
+    const run: StoreRun = {
+      controls,
+      node,
+      store: this.#store,
+      known: this.#options.known ?? [],
+      ignored: new Set(),
+      observations: this.#observations,
+      maxSize: 0,
+      longestWait: 0,
+    };
     const asUntestable = async (error: unknown): Promise<never> => {
       // After an interruption, this throws.
       await given.sleep(0);
       if (error instanceof HarnessError) throw error;
-      throw new Untestable(error instanceof OutOfTime ? outOfTime : errorMessage(error));
+      throw new Untestable(error instanceof OutOfTime ? outOfTime : errorMessage(error), { cause: error });
     };
     await node.open().catch(asUntestable);
     if (this.#kept.length > 0) return this.#replay(run);
 
     this.#options.status('recording the file operations', true);
-    const { recording, failure } = await learn(run).catch(asUntestable);
+    const learned = await learn(run).catch(asUntestable);
+    const { baseline, recording } = learned;
+    for (const { anomaly, history } of baseline.findings)
+      this.#ledger.announce(addFinding(controls, history, { anomaly }));
+    this.#raise(controls, gapsOf(learned, run));
+    if (baseline.hasNewFinding()) return;
+    const ofNames = run.store.survives === 'power-loss' ? notesOnNewNames(recording) : [];
+    this.#notes.push(...[...baseline.notes, ...ofNames].map((note) => controls.mask(note)));
     show(controls.recorder, recording.history);
     this.#points = await plan(recording, run.store.survives, controls.random.split('states'), () =>
       controls.sleep(0),
     ).catch(asUntestable);
+    const queue = this.#choose(this.#points, this.#selected());
+    const unexplained = this.#observations
+      .takeAnomalies()
+      .filter(({ name }) => !baseline.findings.some(({ anomaly }) => anomaly.name === name));
     const search = new Search(run, recording, this.#followUp);
     this.#search = search;
     try {
-      await this.#tryAll(search, controls);
+      await this.#tryAll(queue, search, controls);
     } catch (error) {
       if (!(error instanceof OutOfTime)) throw error;
       this.#ledger.emit({ type: 'interrupted' });
     } finally {
       this.#ledger.emit({ type: 'closed', account: search.account(), operations: recording.history.operations.length });
     }
-    const isUnexplained = failure !== undefined && search.causes.size === 0;
-    return isUnexplained
-      ? [controls.mask(`the recorded run failed, but no crash state repeated that. ${failure.anomaly.because}`)]
-      : [];
+    this.#raise(controls, search.unreportedAnomalies(unexplained));
   }
 
-  /** A point goes to the end of the queue until it fails, or has no state left. */
-  async #tryAll(search: Search, { cluster }: Controls): Promise<void> {
-    const queue = this.#choose(this.#points, this.#selected());
+  /** A point goes to the end of the queue until it fails, or has no state left. A known failure does not end it. */
+  async #tryAll(queue: StatePoint[], search: Search, { cluster }: Controls): Promise<void> {
+    const failures = new Map<StatePoint, Tried>();
     const total = queue.reduce((sum, { states }) => sum + states.length, 0);
     const spent = new Map<StatePoint, Nanos>();
     let left = total;
@@ -158,14 +212,16 @@ export class StoreExplorer implements Explorer {
       const tried = await search.try(point.id, itemAt(point.states, done));
       const duration = (spent.get(point) ?? 0) + cluster.now() - startedAt;
       spent.set(point, duration);
-      this.#ledger.emit({ type: 'tried', point, tried, duration });
+      if (tried.outcome === 'FAIL' && (tried.finding !== undefined || !failures.has(point))) failures.set(point, tried);
+      this.#ledger.emit({ type: 'tried', point, tried: failures.get(point) ?? tried, duration });
       if (tried.outcome !== 'SKIPPED') this.#tried.set(point.id, done + 1);
-      left -= tried.outcome === 'PASS' ? 1 : point.states.length - done;
-      if (tried.outcome === 'PASS' && done + 1 < point.states.length) queue.push(point);
+      const goesOn = tried.outcome === 'PASS' || (tried.outcome === 'FAIL' && !search.hasNewFinding());
+      left -= goesOn ? 1 : point.states.length - done;
+      if (goesOn && done + 1 < point.states.length) queue.push(point);
     }
   }
 
-  async #replay(run: StoreRun): Promise<readonly string[]> {
+  async #replay(run: StoreRun): Promise<void> {
     const { now } = run.controls.cluster;
     for (const point of this.#choose(this.#kept, this.#kept)) {
       this.#options.status(`starting on the disk that was kept from ${point.window}`, true);
@@ -176,7 +232,6 @@ export class StoreExplorer implements Explorer {
       this.#ledger.emit({ type: 'tried', point, tried, duration: now() - startedAt });
       this.#tried.set(point.id, 1);
     }
-    return [];
   }
 
   #choose<Point extends PointInfo>(all: readonly Point[], ordered: readonly Point[]): Point[] {
@@ -203,6 +258,21 @@ export class StoreExplorer implements Explorer {
     const isFree = this.#options.budget === undefined && this.#ledger.timeOffBudget < maxFollowUpTime;
     return isFree ? this.#ledger.offBudget(work) : work();
   };
+}
+
+/** Lists what the failures before the first try leave untested. */
+function gapsOf({ baseline, failure }: Learned, { ignored }: StoreRun): Concern[] {
+  if (baseline.hasNewFinding())
+    return [{ kind: 'cut-short', because: 'No crash was tried, because the store fails without one' }];
+  const gaps = [...ignored].map(
+    (name): Concern => ({
+      kind: 'not-tried',
+      because: `The crashes were not checked for ${name}, which occurs without one`,
+    }),
+  );
+  if (failure === undefined) return gaps;
+  const because = `The recording ended early with ${failure.anomaly.name}, so its later steps have no points`;
+  return [...gaps, { kind: 'cut-short', because }];
 }
 
 const outOfTime = 'the time budget ran out during its recording, so raise --budget';

@@ -1,6 +1,7 @@
 /** The run's history has the recording, and the try of each finding with a note. The other tries are not stored. */
 
 import type { Recorder } from '../../core/history/history.ts';
+import type { Controls } from '../../core/model/driver.ts';
 import { type History, type Json, type Nanos, unknownNode } from '../../core/model/types.ts';
 import { type Anomaly, type Checker, invalid, valid } from '../../core/model/verdict.ts';
 import { asserted } from '../../core/util/asserted.ts';
@@ -23,8 +24,11 @@ export interface StoredFinding {
   readonly maxSize: number;
 }
 
-export const findingsIn = ({ events }: History): StoredFinding[] =>
-  events.filter(({ name }) => name === findingNote).map(({ data }) => data as unknown as StoredFinding);
+/** A finding that needs no crash has only its anomaly. */
+type FindingNote = StoredFinding | Pick<StoredFinding, 'anomaly'>;
+
+export const findingsIn = ({ events }: History): FindingNote[] =>
+  events.filter(({ name }) => name === findingNote).map(({ data }) => data as unknown as FindingNote);
 
 export const confirmedFindings: Checker = {
   name: testName,
@@ -58,27 +62,30 @@ export async function report(
   { history, past, disk }: Pick<RealTry, 'history' | 'past' | 'disk'>,
   found: Anomaly,
 ): Promise<Anomaly> {
-  const { recorder, cluster, mask } = controls;
   const { crashedAt, outage } = past;
   const kept = await node.keep(disk);
+  const because =
+    kept === undefined ? `${found.because} The disk is not kept, because it holds a secret.` : found.because;
+  const from = Math.min(...history.events.map(({ at }) => at));
+  const anomaly = { ...found, because, ...defined({ disk: kept }) };
+  return addFinding(controls, history, { anomaly, from, crashedAt, outage, maxSize });
+}
+
+/** Adds a finding and its history to the run's history. Returns the anomaly as the run has it. */
+export function addFinding({ recorder, cluster, mask }: Controls, history: History, note: FindingNote): Anomaly {
   const earlierOperations = recorder.soFar().operations.length;
   const anomaly: Anomaly = {
-    ...found,
-    because: mask(
-      kept === undefined ? `${found.because} The disk is not kept, because it holds a secret.` : found.because,
-    ),
-    operations: found.operations.map((index) => earlierOperations + index),
-    ...defined({ disk: kept }),
+    ...note.anomaly,
+    because: mask(note.anomaly.because),
+    operations: note.anomaly.operations.map((index) => earlierOperations + index),
   };
   show(recorder, history);
-  const from = Math.min(...history.events.map(({ at }) => at));
-  const stored: StoredFinding = { anomaly, from, crashedAt, outage, maxSize };
   recorder.event({
     at: cluster.now(),
     node: unknownNode,
     kind: 'note',
     name: findingNote,
-    data: stored as unknown as Json,
+    data: { ...note, anomaly } as unknown as Json,
   });
   return anomaly;
 }

@@ -4,6 +4,7 @@ import { TraceBuilder } from '../../core/disks/disks.fixture.ts';
 import { createRandom } from '../../core/util/random.ts';
 import type { Store } from '../../service/contracts/store.ts';
 import { causeOfFullDisk } from './cause.ts';
+import { notesOnNewNames } from './new-names.ts';
 import { pictureOf } from './picture.ts';
 import { plan, type StatePoint } from './plan.ts';
 import { type Recording, recordingOf } from './recording.ts';
@@ -78,6 +79,12 @@ it.each([
   const recording = { ...played, steps: played.steps.map((step) => ({ ...step, move })) };
   const writes = recording.moments.filter(({ operation }) => operation.kind === 'write');
   expect(writes.map((write) => causeOfFullDisk(write, recording, sitesOf(recording.trace)))).toEqual(causes);
+});
+
+it('a new file gets a note if it is synced before an answer, but its folder is not', () => {
+  const create = (trace: TraceBuilder): TraceBuilder => trace.create('./new').write('./new', 0).sync('./new');
+  expect(notesOnNewNames(record((trace) => create(trace).send().sync('.')))).toHaveLength(1);
+  expect(notesOnNewNames(record((trace) => create(trace).sync('.').send()))).toEqual([]);
 });
 
 it('the picture marks what is not durable, and ends with the answer, the crash and the wrong read', () => {

@@ -13,7 +13,7 @@ import { OutOfTime } from '../budget.ts';
 import { type Checked, check, outageOf, type Past } from './check.ts';
 import type { CrashState, State } from './plan.ts';
 import { isInFirstStart, type Moment, type Recording, recordingOf } from './recording.ts';
-import { firstStart, type Move, Player } from './script.ts';
+import { firstStart, isWrite, type Move, Player } from './script.ts';
 import { fullPatience, Session, type StoreRun, shortPatience, usualWait } from './session.ts';
 import { shortPath } from './sites.ts';
 
@@ -94,7 +94,9 @@ export function fillForReal(
     const from = session.now();
     // A request is sent only once. What fails shows in the history, and so in the check.
     session.patience = during.includes('start') ? shortPatience(run) : 0;
+    session.isDiskFull = true;
     await player.play(during);
+    session.isDiskFull = false;
     const wasFull = await node.awaitAim(backgroundMs);
     if (!wasFull) return undefined;
     await node.freeSpace();
@@ -106,16 +108,24 @@ export function fillForReal(
 
     const trace = await node.freeze();
     await node.endRecording();
+    const recording = recordingOf(trace, player.steps, session.soFar());
     const past: Past = {
-      history: session.soFar(),
+      history: recording.history,
       crashedAt: session.now(),
-      outage: { nemesis: 'kill', what: `${what}, and a later kill` },
+      outage: { nemesis: 'kill', what: `${what}, and a later kill`, mustRecover: hasAcknowledgedSinceFull(recording) },
     };
     const disk = await node.look();
     const checked = await check(run, past, patience);
-    const recording = recordingOf(trace, player.steps, past.history);
     return { ...checked, fileSystem: 'ext4', past, crash: { kind: 'kill' }, disk, recording };
   });
+}
+
+/** Whether the store has acknowledged the write that met the full disk, or a later one. */
+function hasAcknowledgedSinceFull({ moments, steps }: Recording): boolean {
+  const refused = moments.find(({ operation }) => operation.written !== undefined);
+  if (refused === undefined) return false;
+  const later = steps.slice(refused.isAnswered ? refused.step + 1 : refused.step);
+  return later.some(({ move, to }) => isWrite(move) && Number.isFinite(to));
 }
 
 /** @throws NoFileSystem */
@@ -143,7 +153,7 @@ async function trySecondStart(run: StoreRun, { failure, history, past }: RealTry
   if (failure?.kind !== 'exited' || hasStarted) return false;
   try {
     const second = await check(run, past, shortPatience(run));
-    return second.failure === undefined;
+    return second.failure === undefined && second.refusal === undefined;
   } catch (error) {
     // The finding stands without this.
     if (error instanceof OutOfTime) return false;

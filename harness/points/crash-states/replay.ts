@@ -21,14 +21,19 @@ export interface KeptPoint extends PointInfo {
 export function keptPointsOf({ history, folder }: Replayed): KeptPoint[] {
   const findings = findingsIn(history);
   if (findings.some(({ anomaly }) => anomaly.disk === undefined)) return [];
-  return findings.map((finding) => {
-    const { point, id, disk } = finding.anomaly;
-    const path = join(folder, basename(String(disk)));
-    if (!existsSync(path))
-      throw new Refusal(`The kept disk \`${path}\` is missing.`, 'Copy it beside the history, or run the test again.');
-    const { nemesis, what } = finding.outage;
-    return { id: String(point), action: 'replay', call: String(id), fault: nemesis, window: what, finding, path };
-  });
+  return findings
+    .filter((finding) => 'outage' in finding)
+    .map((finding) => {
+      const { point, id, disk } = finding.anomaly;
+      const path = join(folder, basename(String(disk)));
+      if (!existsSync(path))
+        throw new Refusal(
+          `The kept disk \`${path}\` is missing.`,
+          'Copy it beside the history, or run the test again.',
+        );
+      const { nemesis, what } = finding.outage;
+      return { id: String(point), action: 'replay', call: String(id), fault: nemesis, window: what, finding, path };
+    });
 }
 
 export async function tryKept(run: StoreRun, { history }: Replayed, { finding, path }: KeptPoint): Promise<Tried> {

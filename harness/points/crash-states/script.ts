@@ -18,7 +18,16 @@ const sizes = {
   'add-many': [1500, 5000],
 } as const;
 
-export type Move = keyof typeof sizes | 'first-start' | 'start' | 'stop' | 'look' | 'remove' | 'compact' | 'wait';
+export type Move =
+  | keyof typeof sizes
+  | 'first-start'
+  | 'start'
+  | 'stop'
+  | 'look'
+  | 'read-all'
+  | 'remove'
+  | 'compact'
+  | 'wait';
 
 /** A move as it was played. One that has not ended lasts for ever. */
 export interface Step extends Interval {
@@ -27,6 +36,8 @@ export interface Step extends Interval {
 
 /** The moves before the first change. */
 export const firstStart: readonly Move[] = ['first-start', 'look'];
+
+export const isWrite = (move: Move): boolean => move in sizes || move === 'remove';
 
 const few: readonly Move[] = ['add', 'add-large', 'add'];
 const churn: readonly Move[] = [...few, 'remove', 'add-many', 'add'];
@@ -91,6 +102,8 @@ export class Player {
       case 'remove':
       case 'compact':
         return store[move]?.(clientFor(sizes.add));
+      case 'read-all':
+        return store.readAll(clientFor(sizes.add));
       case 'add-many':
         return (store.addMany ?? store.add)(clientFor(sizes[move]));
       default:

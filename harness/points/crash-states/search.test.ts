@@ -6,6 +6,7 @@ import { createRecorder } from '../../core/history/history.ts';
 import { type Checker, invalid, valid } from '../../core/model/verdict.ts';
 import { createRandom } from '../../core/util/random.ts';
 import { createCauseSearch } from './cause.ts';
+import { Observations } from './observations.ts';
 import { plan } from './plan.ts';
 import { type Moment, recordingOf } from './recording.ts';
 import type { Step } from './script.ts';
@@ -41,7 +42,16 @@ function createRun({ isEmptiedByKill = false } = {}): StoreRun {
     sleep: nothing,
     mask: String,
   };
-  return { node, store, controls, maxSize: 160, longestWait: 0 } as unknown as StoreRun;
+  return {
+    node,
+    store,
+    controls,
+    known: [],
+    ignored: new Set(),
+    observations: new Observations(),
+    maxSize: 160,
+    longestWait: 0,
+  } as unknown as StoreRun;
 }
 
 it('the harm of each try’s own kill does not move the cause of an earlier failure', async () => {

@@ -2,7 +2,9 @@
 
 import { counted } from '../../core/measure/format.ts';
 import type { Nanos } from '../../core/model/types.ts';
-import { concernsOf } from '../../core/test/decide.ts';
+import type { Anomaly } from '../../core/model/verdict.ts';
+import { type Concern, concernsOf } from '../../core/test/decide.ts';
+import { isKnown } from '../../core/test/known.ts';
 import { type PointResult, suspicionNote } from '../../core/test/points.ts';
 import { asserted, lastItem } from '../../core/util/asserted.ts';
 import { groupsOf } from '../../core/util/groups.ts';
@@ -13,6 +15,7 @@ import { type Cause, causeOfFullDisk, createCauseSearch, earlyAnswer, killsAroun
 import { checkState } from './check.ts';
 import { type Confirmation, confirm } from './confirm.ts';
 import { reportReal } from './findings.ts';
+import { unreported } from './observations.ts';
 import { type CrashState, isCrashState, type State } from './plan.ts';
 import { fillForReal, NoFileSystem, type RealTry } from './real.ts';
 import { isInFirstStart, type Recording } from './recording.ts';
@@ -27,7 +30,16 @@ interface Remark {
   readonly kind: 'suspicion' | 'refuted' | 'first-start' | 'refusal';
   readonly point: string;
   readonly because: string;
+  /** That of its anomaly. */
+  readonly name: string;
   readonly cause?: string;
+}
+
+/** An anomaly of a try, or of any run that followed up on it. */
+interface Sighting {
+  readonly anomaly: Anomaly;
+  /** Of the try's failure, if the search got that far. */
+  readonly cause: string | undefined;
 }
 
 const openings: Record<Remark['kind'], string> = {
@@ -38,25 +50,27 @@ const openings: Record<Remark['kind'], string> = {
   refusal: 'Note: the store refuses a half-written file, as it may without `repairsTornWrites`.',
 };
 
-/** For one cause and one kind of crash. */
+/** For one cause, one kind of crash and one anomaly. */
 const maxConfirmations = 2;
 const passed: Tried = { holds: true, outcome: 'PASS' };
 
 export class Search {
-  /** The name of each finding's anomaly, by its ID. */
-  readonly causes = new Map<string, string>();
+  readonly #findings: Anomaly[] = [];
+  readonly #sightings: Sighting[] = [];
   readonly #run: StoreRun;
   readonly #recording: Recording;
   readonly #followUp: FollowUp;
   readonly #sites: Sites;
   readonly #findCause: ReturnType<typeof createCauseSearch>;
   readonly #remarks: Remark[] = [];
-  /** Those that confirmed nothing, by cause and kind of crash. */
+  /** Those that confirmed nothing, by cause, kind of crash and anomaly. */
   readonly #confirmations = new Map<string, Confirmation[]>();
   /** The failed states that took the result of a similar one. */
   #unrepeated = 0;
   /** The failure that is being followed up. */
   #open: Remark | undefined;
+  /** The cause of the current try's failure. */
+  #cause: string | undefined;
   #whyNoFullDisk: string | undefined;
 
   constructor(run: StoreRun, recording: Recording, followUp: FollowUp) {
@@ -69,9 +83,43 @@ export class Search {
 
   /** A failure that is not confirmed passes here, so that the other states of its point are tried. See `withSuspicion`. */
   async try(point: string, state: State): Promise<Tried> {
-    const tried = await (isCrashState(state) ? this.#tryCrash(point, state) : this.#tryFullDisk(point, state));
-    this.#open = undefined;
-    return tried;
+    this.#cause = undefined;
+    try {
+      const tried = await (isCrashState(state) ? this.#tryCrash(point, state) : this.#tryFullDisk(point, state));
+      this.#open = undefined;
+      return tried;
+    } finally {
+      for (const anomaly of this.#run.observations.takeAnomalies())
+        this.#sightings.push({ anomaly, cause: this.#cause });
+    }
+  }
+
+  /** Whether the test fails, whatever else is found. */
+  hasNewFinding = (): boolean => this.#findings.some((finding) => !isKnown(finding, this.#run.known));
+
+  /**
+   * Returns a concern for each anomaly that neither a finding nor a remark reports.
+   *
+   * @param learned the anomalies from before the first try
+   */
+  unreportedAnomalies(learned: readonly Anomaly[]): Concern[] {
+    if (this.hasNewFinding()) return [];
+    const reported = this.#sightings.filter(({ anomaly, cause }) => this.#isReported(cause, anomaly.name));
+    const names = new Set([...this.#findings, ...reported.map(({ anomaly }) => anomaly)].map(({ name }) => name));
+    const remarks = this.#remarks.concat(this.#open ?? []);
+    const ofTries = this.#sightings
+      .filter(({ anomaly }) => !names.has(anomaly.name) && !remarks.some(({ name }) => name === anomaly.name))
+      .map(({ anomaly, cause }) => {
+        // It may be another symptom of a failure that is itself not confirmed.
+        const isSymptom = remarks.some(
+          (remark) => remark.cause === cause && (cause !== undefined || remark === this.#open),
+        );
+        return { name: anomaly.name, concern: unreported(isSymptom ? 'suspicion' : 'wrong-answer', anomaly) };
+      });
+    return [
+      ...learned.filter(({ name }) => !names.has(name)).map((anomaly) => unreported('wrong-answer', anomaly)),
+      ...groupsOf(ofTries, ({ name, concern }) => `${name} ${concern.kind}`).map(([{ concern }]) => concern),
+    ];
   }
 
   /** A point with a suspicion has not passed. It has failed if another point has confirmed the cause. */
@@ -80,8 +128,8 @@ export class Search {
     const suspicion = this.#remarks.find(({ kind, point }) => kind === 'suspicion' && point === result.id);
     // The budget often ends amid one more failure of a known cause, which must not change the exit code.
     if (suspicion === undefined) return this.#open?.point === result.id ? { ...result, outcome: 'SKIPPED' } : result;
-    const { cause, because } = suspicion;
-    if (cause !== undefined && this.causes.has(cause))
+    const { cause, name, because } = suspicion;
+    if (cause !== undefined && this.#isReported(cause, name))
       return { ...result, outcome: 'FAIL', because: sameCauseAs(cause) };
     return { ...result, outcome: 'INCONCLUSIVE', because: this.#run.controls.mask(because) };
   }
@@ -91,8 +139,8 @@ export class Search {
     const { trace, history } = this.#recording;
     const unexplained = this.#remarks
       .concat(this.#open ?? [])
-      .filter(({ cause }) => cause === undefined || !this.causes.has(cause));
-    const remarks = groupsOf(unexplained, ({ kind, cause }) => `${kind} ${cause}`).map(([example]) => ({
+      .filter(({ cause, name }) => !this.#isReported(cause, name));
+    const remarks = groupsOf(unexplained, ({ kind, cause, name }) => `${kind} ${cause} ${name}`).map(([example]) => ({
       ...example,
       because: mask(example.because),
     }));
@@ -127,15 +175,16 @@ export class Search {
   }
 
   async #explain(point: string, state: CrashState, failure: Failure): Promise<Tried> {
-    const known = this.#knownCauseOf(failure);
-    if (known !== undefined) return sameCause(known);
+    this.#cause = this.#knownCauseOf(failure);
+    if (this.#cause !== undefined) return sameCause(this.#cause);
     this.#suspect(point, failure);
     const findCause = () => this.#findCause(state, failure);
-    // Once the test has failed, it can afford to run out of time here.
-    const cause = await (this.causes.size > 0
-      ? findCause()
-      : this.#followUp('looking for the cause of a failure', findCause));
-    if (this.causes.has(cause.name)) return sameCause(cause.name);
+    // After a finding with this anomaly, the test can afford to run out of time here.
+    const isFamiliar =
+      this.hasNewFinding() || this.#findings.some(({ id }) => this.#isReported(id, failure.anomaly.name));
+    const cause = await (isFamiliar ? findCause() : this.#followUp('looking for the cause of a failure', findCause));
+    this.#cause = cause.name;
+    if (this.#isReported(cause.name, failure.anomaly.name)) return sameCause(cause.name);
     // A kill is the easiest to repeat. Of two power losses, a file system may allow only one.
     const simplest = cause.example.crash.kind === 'kill' ? cause.example : state;
     return this.#followUp('repeating a failure on a real file system', () =>
@@ -145,27 +194,28 @@ export class Search {
 
   async #confirm(point: string, found: Cause, state: CrashState, { kind, anomaly }: Failure): Promise<Tried> {
     const cause = found.name;
-    const confirmation = await this.#repeat(found, state);
+    const confirmation = await this.#repeat(found, state, anomaly);
     if (confirmation.result === 'confirmed') return this.#report(point, cause, confirmation.real);
     if (kind === 'timed-out') {
       // The store may only be slow. If so, the runs since then have raised the patience.
       const { failure } = await checkState(this.#run, this.#recording, state);
       if (failure === undefined) return passed;
     }
-    const { because } = anomaly;
-    if (confirmation.result === 'refuted') this.#remarks.push({ kind: 'refuted', point, cause, because });
+    const { name, because } = anomaly;
+    if (confirmation.result === 'refuted') this.#remarks.push({ kind: 'refuted', point, cause, name, because });
     else
       this.#remarks.push({
         kind: 'suspicion',
         point,
         cause,
+        name,
         because: `${because} It is not confirmed, because ${confirmation.because}.`,
       });
     return passed;
   }
 
-  async #repeat({ name, earliest }: Cause, state: CrashState): Promise<Confirmation> {
-    const key = `${name} ${state.crash.kind}`;
+  async #repeat({ name, earliest }: Cause, state: CrashState, anomaly: Anomaly): Promise<Confirmation> {
+    const key = `${name} ${state.crash.kind} ${anomaly.name}`;
     const earlier = this.#confirmations.get(key) ?? [];
     if (earlier.length === maxConfirmations) {
       this.#unrepeated++;
@@ -185,7 +235,7 @@ export class Search {
     const fill = (patience: Nanos) => fillForReal(this.#run, this.#recording, state, patience);
     try {
       let real = await fill(shortPatience(this.#run));
-      if (real?.failure !== undefined && !this.causes.has(cause)) {
+      if (real?.failure !== undefined && !this.#isReported(cause, real.failure.anomaly.name)) {
         const ofKill = await this.#tryKillsAround(point, state, real.failure);
         if (ofKill.outcome === 'FAIL') return ofKill;
         if (real.failure.kind === 'timed-out') {
@@ -219,24 +269,44 @@ export class Search {
 
   async #report(point: string, cause: string, real: RealTry): Promise<Tried> {
     const failure = asserted(real.failure, 'only a failed try is reported');
-    const known = this.causes.has(cause) ? cause : this.#knownCauseOf(failure);
+    const known = this.#isReported(cause, failure.anomaly.name) ? cause : this.#knownCauseOf(failure);
+    this.#cause = known ?? cause;
     if (known !== undefined) return sameCause(known);
     const finding = await reportReal(this.#run, real, { id: cause, point });
-    this.causes.set(cause, finding.name);
+    this.#findings.push(finding);
     return { holds: true, outcome: 'FAIL', because: finding.because, finding };
+  }
+
+  /** Whether a finding stands for this anomaly of the cause. A known finding stands only for what is known too. */
+  #isReported(cause: string | undefined, name: string): boolean {
+    const { known } = this.#run;
+    return this.#findings.some(
+      (finding) => finding.id === cause && (!isKnown(finding, known) || isKnown({ ...finding, name }, known)),
+    );
   }
 
   #knownCauseOf({ anomaly, followsOwnKill }: Failure): string | undefined {
     // Each try kills the store right after an answer.
-    return followsOwnKill && this.causes.get(earlyAnswer) === anomaly.name ? earlyAnswer : undefined;
+    const answersEarly = this.#findings.some(({ id, name }) => id === earlyAnswer && name === anomaly.name);
+    return followsOwnKill && answersEarly ? earlyAnswer : undefined;
   }
 
   #suspect(point: string, { anomaly }: Failure): void {
-    this.#open = { kind: 'suspicion', point, because: `${anomaly.because} The test ended before it was confirmed.` };
+    this.#open = {
+      kind: 'suspicion',
+      point,
+      name: anomaly.name,
+      because: `${anomaly.because} The test ended before it was confirmed.`,
+    };
   }
 
   #noteRefusal(point: string, { moment }: Pick<State, 'moment'>, { anomaly }: Failure): void {
-    this.#remarks.push({ kind: isInFirstStart(moment) ? 'first-start' : 'refusal', point, because: anomaly.because });
+    this.#remarks.push({
+      kind: isInFirstStart(moment) ? 'first-start' : 'refusal',
+      point,
+      name: anomaly.name,
+      because: anomaly.because,
+    });
   }
 }
 

@@ -5,6 +5,7 @@ import { createRecorder, type Recorder } from '../../core/history/history.ts';
 import { formatDuration, truncate } from '../../core/measure/format.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { Controls } from '../../core/model/driver.ts';
+import type { KnownViolation } from '../../core/model/finding.ts';
 import { hookFault } from '../../core/model/steps.ts';
 import type { Completion, History, Invocation, JsonObject, Nanos, NodeId } from '../../core/model/types.ts';
 import type { Anomaly } from '../../core/model/verdict.ts';
@@ -12,12 +13,17 @@ import { itemAt } from '../../core/util/asserted.ts';
 import type { Random } from '../../core/util/random.ts';
 import type { Store, StoreClient } from '../../service/contracts/store.ts';
 import { hookOutcome } from './histories.ts';
+import type { Observations } from './observations.ts';
 
 /** What all sessions of a run share. */
 export interface StoreRun {
   readonly controls: Controls;
   readonly store: Store;
   readonly node: TracedStore;
+  readonly known: readonly KnownViolation[];
+  /** The names of the known anomalies that need no fault, and so say nothing about a crash. */
+  readonly ignored: Set<string>;
+  readonly observations: Observations;
   /** The size of the largest value that the store is given. */
   maxSize: number;
   /** The longest that the store has taken to start, or to serve a request. */
@@ -28,6 +34,8 @@ export interface Failure {
   readonly anomaly: Anomaly;
   /** `wrong`: a rule is broken. Otherwise the store does not work. */
   readonly kind: 'wrong' | 'exited' | 'timed-out';
+  /** A known failure names this wrong answer, and the history has no other. */
+  readonly mayBeKnown?: boolean;
   /** Until the timeout, it answered a read with something that is no value. That is no refusal. */
   readonly servesDamagedData?: boolean;
   /** It showed only after the try's own kill, which may be its cause instead of the state. */
@@ -35,7 +43,12 @@ export interface Failure {
 }
 
 /** A fault after which the node is started again. */
-export type Outage = { readonly nemesis: 'kill' | 'power' | 'torn-write'; readonly what: string };
+export type Outage = {
+  readonly nemesis: 'kill' | 'power' | 'torn-write';
+  readonly what: string;
+  /** The store had acknowledged a write since its disk was full, so it may not refuse its files. */
+  readonly mustRecover?: boolean;
+};
 
 /** Well above any wait that has ended so far. */
 export const usualWait = ({ longestWait }: StoreRun): Nanos => seconds(1) + 2 * longestWait;
@@ -66,6 +79,8 @@ export class Session {
   patience: Nanos;
   /** Ends the session at its next wait. */
   isAbandoned = false;
+  /** A hook may fail meanwhile. */
+  isDiskFull = false;
   readonly #id: NodeId;
   #outage: number | undefined;
   #restarts = 0;
@@ -96,7 +111,7 @@ export class Session {
     soFar: this.soFar,
     succeed: this.#succeed,
     hook: this.#hook,
-    until: this.#until,
+    until: this.#untilUnlessKnown,
   });
 
   /** Resolves to what went wrong in the work, or in the history before it. */
@@ -160,10 +175,17 @@ export class Session {
     const at = this.now();
     this.recorder.event(hookOutcome(at, this.#id, invocation.action, completion));
     this.recorder.heal(id, at, []);
+    if (!this.isAbandoned && !this.isDiskFull) this.run.observations.addHookCall(invocation.action, completion);
     return errorOf(invocation, completion);
   };
 
-  #until: StoreClient['until'] = async (attempt) => {
+  /** What a known failure has spoiled never comes right, so the work goes on without it. */
+  #untilUnlessKnown: StoreClient['until'] = (attempt) => {
+    const deadline = this.now() + Math.min(this.patience, shortPatience(this.run));
+    return this.#until(attempt, () => this.now() >= deadline && this.#anomalies().length > 0);
+  };
+
+  async #until(attempt: () => Promise<string | undefined>, givesUp = (): boolean => false): Promise<void> {
     const { run } = this;
     const startedAt = this.now();
     while (!this.isAbandoned) {
@@ -174,13 +196,15 @@ export class Session {
         return;
       }
       const violation = this.#violation();
-      if (violation !== undefined || this.isAbandoned) throw new Ended(violation);
+      const isNew = violation !== undefined && !violation.mayBeKnown;
+      if (isNew || this.isAbandoned) throw new Ended(violation);
       await this.#requireRunning();
+      if (givesUp()) return;
       if (waited >= this.patience) throw this.#timedOut(startedAt, waited, lack);
       await run.controls.sleep(Math.min(seconds(2), milliseconds(2) + waited / 4));
     }
-    throw new Ended();
-  };
+    throw new Ended(this.#violation());
+  }
 
   /** Applies the node's restart policy. */
   async #requireRunning(): Promise<void> {
@@ -194,12 +218,21 @@ export class Session {
     await this.start(this.#restarts + 1);
   }
 
-  /** The one that showed first. */
+  /** Checks the history. Returns the first anomaly that no known failure names, or else the first one. */
   #violation(): Failure | undefined {
+    const { known, ignored, observations } = this.run;
+    const anomalies = this.#anomalies().filter(({ name }) => !ignored.has(name));
+    for (const anomaly of anomalies) observations.addAnomaly(anomaly);
+    const unknown = anomalies.find(({ name }) => !known.some(({ anomaly }) => anomaly === name));
+    if (unknown !== undefined) return { kind: 'wrong', anomaly: unknown };
+    return anomalies[0] && { kind: 'wrong', anomaly: anomalies[0], mayBeKnown: true };
+  }
+
+  /** Returns the history's anomalies in the order in which they showed. */
+  #anomalies(): Anomaly[] {
     const history = this.soFar();
     const anomalies = this.run.store.rules.flatMap((rule) => rule.check(history).anomalies);
-    const [anomaly] = anomalies.sort((a, b) => Math.max(...a.operations) - Math.max(...b.operations));
-    return anomaly && { kind: 'wrong', anomaly };
+    return anomalies.sort((a, b) => Math.max(...a.operations) - Math.max(...b.operations));
   }
 
   /** An unusable answer counts only if it lasts, because a store may serve a placeholder while it starts. */

@@ -12,7 +12,7 @@ export interface StoreClient {
   newNumber(): number;
   /** Repeats an operation until it succeeds. */
   succeed(invocationOf: () => Invocation): Promise<Operation>;
-  /** Resolves to the error, if there is one. */
+  /** Calls a hook, and resolves to its error for `until`. The run reports a failed hook in any case. */
   hook(invocation: Invocation): Promise<string | undefined>;
   /** Repeats `attempt` for as long as it says what is still lacking. */
   until(attempt: () => Promise<string | undefined>): Promise<void>;

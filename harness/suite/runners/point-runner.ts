@@ -45,6 +45,7 @@ export function createPointRunner(explore: Explore, options: PointOptions): Poin
   const explorer = explore({
     ...selection,
     isOwn,
+    known: options.known,
     isNamed: selection.filters?.includes(pattern.id) === true,
     status: options.doing,
     found: ({ name, id = name, because, point }) => options.announce(`found ${id}: ${because}`, { finding, point }),

@@ -126,6 +126,7 @@ test('a store may refuse a torn file unless it promises to repair it', async () 
 test('a store that refuses large values gets small ones', async () => {
   const { code, text } = await crashStates({ BUG: 'limits-size', KIND: 'log' }, '--points', '1');
   expect(code, text).toBe(0);
+  expect(text).toContain('Only values of up to about 160 bytes');
 });
 
 test.each([

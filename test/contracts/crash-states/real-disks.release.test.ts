@@ -1,17 +1,11 @@
 /** Holds the tracer and the model of disks against the kernel. */
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { crashesAt, diskAfter, isKill, writeBackOf } from '../../../harness/core/disks/crashes.ts';
 import { allows, upTo } from '../../../harness/core/disks/disks.fixture.ts';
 import { PageCache } from '../../../harness/core/disks/page-cache.ts';
-import type { TracedStore } from '../../../harness/core/disks/traced-store.ts';
-import { createRecorder } from '../../../harness/core/history/history.ts';
-import type { Target } from '../../../harness/core/model/target.ts';
 import { createRandom } from '../../../harness/core/util/random.ts';
 import { digestOf } from '../../../harness/points/crash-states/plan.ts';
-import { connectEngine } from '../../../harness/worlds/docker/engine/engine.ts';
-import { baseImage } from '../../../harness/worlds/docker/images/images.ts';
-import { leftoversOf } from '../../../harness/worlds/docker/testing/leftovers.ts';
-import { createDockerWorld, type DockerWorld } from '../../../harness/worlds/docker/world.ts';
+import { useTracedPerl } from './traced-perl.ts';
 
 /** Changes three files at random, in whole pages, from two processes. */
 const writer = `
@@ -31,48 +25,13 @@ while (1) {
   $changes[rand @changes]->();
 }`;
 
-let world: DockerWorld;
-let node: TracedStore;
-
-beforeAll(async () => {
-  const image = await baseImage({ engine: connectEngine() });
-  const roles = { n1: 'node' };
-  const target: Target = {
-    name: 'writer',
-    kind: 'system',
-    worlds: ['docker'],
-    roles: () => roles,
-    defaultNodes: 1,
-    reference: {},
-    system: { container: () => ({ image, command: ['perl', '-e', writer], ports: [1], dataFolder: '/data' }) },
-    clients: {},
-    patterns: [],
-  };
-  const run = { seed: 1, variant: {} };
-  const recorder = createRecorder({
-    ...run,
-    pitchpole: 1,
-    target: 'writer',
-    world: 'docker',
-    nodes: ['n1'],
-    concurrency: 0,
-    workload: 'none',
-    schedule: [],
-  });
-  world = await createDockerWorld({ ...run, target, roles, recorder, messages: false, tracesStore: true });
-  node = world.tracedStore as TracedStore;
-  await node.open();
-}, 600_000);
-
-afterAll(async () => {
-  await world.close();
-  expect(await leftoversOf(connectEngine(), world.runId)).toEqual([]);
-});
+const tracedWriter = useTracedPerl(writer);
 
 test.each([
   ['ext4', 40],
   ['XFS', 10],
 ] as const)('the model allows what a power cut at a random moment leaves on %s', async (fileSystem, cuts) => {
+  const node = tracedWriter();
   const random = createRandom(1);
   let losses = 0;
   for (const _ of upTo(cuts)) {

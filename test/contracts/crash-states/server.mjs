@@ -40,12 +40,20 @@ function save(changes) {
   const line = `${JSON.stringify(changes)}\n`;
   if (BUG === 'uses-io-uring') return execFileSync('perl', ['/submit.pl', path, line]);
   try {
-    fs.appendFileSync(file, line);
+    if (BUG === 'ignores-short-writes') fs.writeSync(file, line);
+    else fs.appendFileSync(file, line);
   } catch (error) {
     if (BUG !== 'ignores-errors') throw error;
   }
   if (BUG === 'syncs-late') setImmediate(() => fs.fsyncSync(file));
+  else if (BUG === 'syncs-in-thread') syncInThread();
   else if (BUG !== 'syncs-at-start') fs.fsyncSync(file);
+}
+
+/** Returns when the sync has had time to start. */
+function syncInThread() {
+  fs.fsync(file, () => {});
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);
 }
 
 function change(changes) {
