@@ -1,4 +1,4 @@
-/** Puts scripts called `docker` and `docker-compose` first on a command's `PATH`. Each asks this process what to run instead. */
+/** Puts scripts with the names of Docker, Compose and Podman first on a command's `PATH`. Each asks this process what to run instead. */
 import { once } from 'node:events';
 import { mkdtempSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -18,7 +18,7 @@ interface Shims {
   close(): Promise<unknown>;
 }
 
-const names: readonly DockerCall['name'][] = ['docker', 'docker-compose'];
+const names: readonly DockerCall['name'][] = ['docker', 'docker-compose', 'podman', 'podman-compose'];
 /** The path of a socket is limited to about 100 bytes. */
 const maxParentBytes = 70;
 

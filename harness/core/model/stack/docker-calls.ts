@@ -19,7 +19,7 @@ export interface ComposeOrigin {
 }
 
 export interface DockerCall {
-  readonly name: 'docker' | 'docker-compose';
+  readonly name: 'docker' | 'docker-compose' | 'podman' | 'podman-compose';
   /** The path of the real program. */
   readonly program: string;
   readonly words: readonly string[];

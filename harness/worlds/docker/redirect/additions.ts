@@ -1,11 +1,12 @@
 /** Writes the Compose files through which `run` and `up` add containers to the run: with its network, volumes and labels. */
 import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { isAbsolute, join } from 'node:path';
 import { ignoreIfGone, partLabel } from '../engine/engine.ts';
 import { extraHost } from '../nodes/extra-hosts.ts';
 import { createAddresses } from './addresses.ts';
-import type { Project, Service, VolumeUse } from './project.ts';
+import { mapToCopies, overlapping } from './copies.ts';
+import { bindOf, escaped, type Project, type Service, unescaped, type VolumeUse, volumeUseOf } from './project.ts';
 import { memberOf, refusal, type Stack } from './stack.ts';
 
 export interface Additions {
@@ -24,7 +25,8 @@ export function createAdditions(stack: Stack): Additions {
     const volumes: Record<string, object> = {};
     for (const [name, service] of Object.entries(project.services)) {
       if (name !== oneOff && memberOf(stack, name) !== undefined) continue;
-      const mounts = await Promise.all((service.volumes ?? []).map((use) => mountInRun(stack, use)));
+      const uses = (service.volumes ?? []).map((use) => asPlainBind(stack, project, use));
+      const mounts = await Promise.all(uses.map((use) => mountInRun(stack, use)));
       for (const { declared } of mounts) Object.assign(volumes, declared);
       const address = await (name === oneOff ? addresses.next() : addresses.of(name));
       services[name] = {
@@ -33,7 +35,10 @@ export function createAdditions(stack: Stack): Additions {
         ...referencesOf(stack, service),
         ...(service.network_mode === undefined && networkOf(stack, service, address, await addresses.recorder())),
         labels: { ...service.labels, ...labels },
-        volumes: mounts.map(({ use }) => use),
+        volumes: withCopies(
+          stack,
+          mounts.map(({ use }) => use),
+        ),
       };
     }
     const file = join(stack.scratch, `${randomUUID()}.json`);
@@ -106,9 +111,29 @@ function networkOf(
   };
 }
 
-/** What a container of the run mounts in place of this source. Any other volume is a new one, and any other path is the host's. */
-async function mountInRun(stack: Stack, use: VolumeUse): Promise<{ use: object; declared?: object }> {
-  const { type, source, target, read_only } = use;
+/** Turns a volume with `o: bind` into the bind mount that it stands for, if its folder overlaps a copied path. */
+function asPlainBind({ copies, members }: Stack, project: Project, use: VolumeUse): VolumeUse {
+  const { source: key = '', target, read_only = false, volume } = use;
+  const { o = '', device = '' } = project.volumes?.[key]?.driver_opts ?? {};
+  const isInRun = members.some(({ origin }) => Object.hasOwn(origin.targets, key));
+  if (isInRun || !o.includes('bind') || !isAbsolute(device)) return use;
+  const source = join(device, volume?.subpath ?? '');
+  return overlapping(copies, unescaped(source)).length > 0 ? { type: 'bind', source, target, read_only } : use;
+}
+
+/** Maps the bind mounts of a container that overlap a copied path. */
+function withCopies({ copies }: Stack, uses: readonly VolumeUse[]): VolumeUse[] {
+  const targets = uses.map(({ target }) => unescaped(target));
+  return uses.flatMap((use) => {
+    if (use.type !== 'bind') return use;
+    const { source, covers } = mapToCopies(copies, bindOf(use), targets);
+    return [{ ...use, source: escaped(source) }, ...covers.map((cover) => volumeUseOf(cover))];
+  });
+}
+
+/** What a container of the run mounts in place of this source. Any other volume is a new one, and any other path stays. */
+async function mountInRun(stack: Stack, use: VolumeUse): Promise<{ use: VolumeUse; declared?: object }> {
+  const { type, source, target, read_only = false } = use;
   if (source === undefined) return { use };
   const user = stack.members.find(({ origin }) => Object.hasOwn(origin.targets, source));
   const inspected = await user?.node.container.inspect();
@@ -119,5 +144,5 @@ async function mountInRun(stack: Stack, use: VolumeUse): Promise<{ use: object; 
     const kept = type === 'volume' ? use : { target, read_only, volume: { nocopy: true } };
     return { use: { ...kept, type: 'volume', source: mount.Name }, declared: { [mount.Name]: { external: true } } };
   }
-  return { use: { type: 'bind', source: mount.Source.replaceAll('$', '$$$$'), target, read_only } };
+  return { use: { type: 'bind', source: escaped(mount.Source), target, read_only } };
 }

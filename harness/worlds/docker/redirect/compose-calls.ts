@@ -1,10 +1,22 @@
 /** Redirects a call of Compose. The run's containers have Compose's labels, so it finds them under the run's project name. */
 import type { DockerCall, Redirection } from '../../../core/model/stack/docker-calls.ts';
+import { normalFolder } from '../storage/mounts.ts';
 import type { Additions } from './additions.ts';
-import { composeFlags, composePortFlags, composeRunFlags, composeUpFlags, fileFlags, projectFlags } from './grammar.ts';
-import { composeWords, type Project, projectOf } from './project.ts';
+import {
+  composeFlags,
+  composePortFlags,
+  composeRunFlags,
+  composeUpFlags,
+  composeWaitFlags,
+  execFlags,
+  fileFlags,
+  projectFlags,
+  volumeFlags,
+} from './grammar.ts';
+import { mountOf } from './mount-flags.ts';
+import { composeWords, escaped, type Project, projectOf, type VolumeUse, volumeUseOf } from './project.ts';
 import { memberOf, onRunsEngine, printPort, refusal, type Stack } from './stack.ts';
-import { allFlags, type Flag, flagsExcept, flagsNamed, leadingFlags, valuesOf, wordsOf } from './words.ts';
+import { allFlags, type Flag, flagsExcept, flagsNamed, leadingFlags, wordsOf } from './words.ts';
 
 /** They touch no container and no volume. */
 const harmless = ['build', 'config', 'convert', 'help', 'ls', 'pull', 'push', 'version'];
@@ -42,6 +54,9 @@ export async function redirectCompose(
     const member = memberOf(stack, service);
     if (member !== undefined && port !== undefined) return printPort(stack, member, port);
   }
+  // This only refuses unknown flags.
+  if (command === 'exec') leadingFlags(rest, execFlags);
+  if (command === 'wait') allFlags(rest, composeWaitFlags);
   if (onContainers.includes(command))
     return onRunsEngine([...composeWords(call), '--project-name', stack.name, command, ...rest]);
   if (lifecycle.includes(command)) return { kind: 'skip', command: `docker compose ${command}` };
@@ -57,13 +72,27 @@ const isUnrelated = (stack: Stack, { name, services }: Project): boolean =>
 
 async function run(stack: Stack, additions: Additions, call: ComposeCall): Promise<Redirection> {
   const { flags, operands } = leadingFlags(call.rest, composeRunFlags);
-  const namedVolume = valuesOf(flags, ['-v', '--volume']).find((value) => /^\w[\w.-]*:/.test(value));
-  if (namedVolume !== undefined) {
-    const message = `\`docker compose run -v ${namedVolume}\` would mount a volume from outside the run.`;
-    throw refusal(message, 'List it under `volumes` of the service.');
-  }
+  const [service = ''] = operands;
+  const added = flagsNamed(flags, volumeFlags).map((flag) => volumeOf(call, flag));
   const project = await requireProject(stack, call, operands.slice(0, 1));
-  return withFile(stack, call, await additions.fileFor(project, operands[0]), 'run', flags, operands);
+  // The mounts of `-v` move into the file, so that they are mapped together with those of the service.
+  const file = await additions.fileFor(added.length > 0 ? withVolumes(project, service, added) : project, service);
+  return withFile(stack, call, file, 'run', flagsExcept(flags, volumeFlags), operands);
+}
+
+function volumeOf(call: DockerCall, flag: Flag): VolumeUse {
+  const mount = mountOf(call, flag);
+  if (mount.kind === 'bind') return volumeUseOf(mount, mount.options);
+  if (mount.source === '') return { type: 'volume', target: escaped(mount.target) };
+  const message = `\`docker compose run -v ${flag.value}\` would mount a volume from outside the run.`;
+  throw refusal(message, 'List it under `volumes` of the service.');
+}
+
+/** Adds mounts to a service. Each replaces an earlier one with the same target. */
+function withVolumes(project: Project, name: string, added: readonly VolumeUse[]): Project {
+  const service = project.services[name];
+  const byTarget = new Map([...(service?.volumes ?? []), ...added].map((use) => [normalFolder(use.target), use]));
+  return { ...project, services: { ...project.services, [name]: { ...service, volumes: [...byTarget.values()] } } };
 }
 
 /** Starts only the services that the run lacks, such as those of a profile. */

@@ -1,6 +1,6 @@
 /** Redirects a call of `docker` that names a container, a volume or a network of the user's project. */
 import type { DockerCall, Redirection } from '../../../core/model/stack/docker-calls.ts';
-import { execFlags, readFlags, referenceFlags, stopFlags } from './grammar.ts';
+import { execFlags, lifecycleFlags, readFlags, referenceFlags, runFlags } from './grammar.ts';
 import { counterpartOf, isProjectResource } from './owners.ts';
 import { onRunsEngine, printPort, refusal, type Stack } from './stack.ts';
 import { allFlags, leadingFlags, valuesOf, wordsOf } from './words.ts';
@@ -12,13 +12,13 @@ const changing = ['attach', 'connect', 'disconnect', 'rename', 'update'];
 
 /** @param words those after Docker's own flags */
 export async function redirectDocker(stack: Stack, call: DockerCall, words: readonly string[]): Promise<Redirection> {
-  const [group = '', verb = '', ...rest] = groups.includes(words[0] ?? '') ? words : ['container', ...words];
+  const { group, verb, rest } = dockerCommandOf(words);
   const head = words.slice(0, words.length - rest.length);
   const command = ['docker', ...head].join(' ');
   const unchanged: Redirection = { kind: 'run', words: call.words };
   if (verb === 'prune') return { kind: 'skip', command };
   if (lifecycle.includes(verb)) {
-    const { flags, operands } = allFlags(rest, stopFlags);
+    const { flags, operands } = allFlags(rest, lifecycleFlags);
     const isKept = await Promise.all(operands.map((name) => isOfProject(stack, group, name)));
     if (!isKept.includes(true)) return unchanged;
     const others = operands.filter((_, index) => !isKept[index]);
@@ -35,6 +35,14 @@ export async function redirectDocker(stack: Stack, call: DockerCall, words: read
   }
   const replaced = await withRunsContainers(stack, verb, rest);
   return replaced.every((word) => rest.includes(word)) ? unchanged : onRunsEngine([...head, ...replaced]);
+}
+
+/** Splits the words after Docker's own flags. `docker run` is short for `docker container run`. */
+export function dockerCommandOf(words: readonly string[]): { group: string; verb: string; rest: readonly string[] } {
+  const [group = '', verb = '', ...rest] = groups.includes(words[0] ?? '') ? words : ['container', ...words];
+  if (verb.startsWith('-') && rest.length > 0)
+    throw refusal(`The run does not know the flag \`${verb}\` after \`docker ${group}\`.`, 'Put it after the command.');
+  return { group, verb, rest };
 }
 
 async function withRunsContainers(stack: Stack, verb: string, words: readonly string[]): Promise<readonly string[]> {
@@ -64,7 +72,7 @@ async function withRunsContainers(stack: Stack, verb: string, words: readonly st
 
 /** The names in `-v data:/data`, `--network container:db` and `--mount type=volume,source=data`. */
 const referencesIn = (words: readonly string[]): readonly string[] =>
-  valuesOf(allFlags(words, referenceFlags).flags, referenceFlags).map((value) => {
+  valuesOf(leadingFlags(words, runFlags).flags, referenceFlags).map((value) => {
     const [, field] = /(?:^|,)(?:source|src|name)=([^,]*)/.exec(value) ?? [];
     return field ?? value.replace(/^container:/, '').replace(/:.*/s, '');
   });

@@ -47,5 +47,5 @@ const isName = (word: string): boolean => /^[a-z\d][\w.-]*$/i.test(word);
 const isOfProject = ({ projects }: Stack, labels: Labels | undefined): boolean =>
   projects.has(labels?.[composeLabels.project] ?? '');
 
-const unlessMissing = <Found>(inspection: Promise<Found>): Promise<Found | undefined> =>
+export const unlessMissing = <Found>(inspection: Promise<Found>): Promise<Found | undefined> =>
   inspection.catch((error: unknown) => (statusOf(error) === 404 ? undefined : Promise.reject(error)));

@@ -4,14 +4,19 @@ import { HarnessError } from '../../../core/util/errors.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { ContainerNode } from '../nodes/container-node.ts';
 import type { Outside } from '../stubs/outside.ts';
+import type { Copy } from './copies.ts';
 
 export interface Member {
   readonly node: ContainerNode;
   readonly origin: ComposeOrigin;
 }
 
-export interface Stack extends RedirectOptions {
+export interface Host {
   readonly engine: Engine;
+  readonly copies: readonly Copy[];
+}
+
+export interface Stack extends Host, RedirectOptions {
   /** The name of the run's network, and of its containers' Compose project. */
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;

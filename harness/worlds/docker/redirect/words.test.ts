@@ -7,6 +7,9 @@ test.each(['-u root', '-uroot', '-u=root', '-itu root', '--user root', '--user=r
   (written) => {
     const { flags, operands } = leadingFlags(`${written} db psql -u other`.split(' '), execFlags);
     expect(operands.join(' ')).toBe('db psql -u other');
-    expect([wordsOf(flags).join(' '), valuesOf(flags, ['-u', '--user'])]).toEqual([written, ['root']]);
+    expect([wordsOf(flags).join(' '), valuesOf(flags, ['-u', '--user'])]).toEqual([
+      written.replace('-itu', '-i -t -u'),
+      ['root'],
+    ]);
   },
 );

@@ -1,10 +1,11 @@
 /** Reads the command lines of Docker and Compose. */
+import type { Grammar } from './grammar.ts';
+import { refusal } from './stack.ts';
 
 export interface Flag {
-  /** Of combined short flags, the one that has the value. */
   readonly name: string;
   readonly value?: string;
-  /** As it was written. */
+  /** As it was written, except that combined short flags are separated. */
   readonly words: readonly string[];
 }
 
@@ -16,23 +17,25 @@ interface Parsed {
 /**
  * The flags end at the first operand, which is a subcommand or is followed by a container's command.
  *
- * @param valued the flags that take a value
+ * @throws HarnessError if the grammar lacks one of the flags
  */
-export function leadingFlags(words: readonly string[], valued: readonly string[]): Parsed {
-  const [word = '', next = ''] = words;
-  if (word === '--') return { flags: [], operands: words.slice(1) };
+export function leadingFlags(words: readonly string[], grammar: Grammar): Parsed {
+  const [word = '', ...later] = words;
+  if (word === '--' && !later[0]?.startsWith('-')) return { flags: [], operands: later };
   if (word === '-' || !word.startsWith('-')) return { flags: [], operands: words };
-  const flag = flagOf(word, next, valued);
-  const { flags, operands } = leadingFlags(words.slice(flag.words.length), valued);
+  const isCombined = /^-\w\w/.test(word) && !grammar.valued.includes(word.slice(0, 2));
+  if (isCombined) return leadingFlags([word.slice(0, 2), `-${word.slice(2)}`, ...later], grammar);
+  const flag = flagOf(word, later[0] ?? '', grammar);
+  const { flags, operands } = leadingFlags(words.slice(flag.words.length), grammar);
   return { flags: [flag, ...flags], operands };
 }
 
 /** Flags may also follow the operands. */
-export function allFlags(words: readonly string[], valued: readonly string[]): Parsed {
-  const first = leadingFlags(words, valued);
+export function allFlags(words: readonly string[], grammar: Grammar): Parsed {
+  const first = leadingFlags(words, grammar);
   const [operand, ...rest] = first.operands;
   if (operand === undefined) return first;
-  const later = allFlags(rest, valued);
+  const later = allFlags(rest, grammar);
   return { flags: [...first.flags, ...later.flags], operands: [operand, ...later.operands] };
 }
 
@@ -47,16 +50,15 @@ export const flagsExcept = (flags: readonly Flag[], names: readonly string[]): F
 export const valuesOf = (flags: readonly Flag[], names: readonly string[]): string[] =>
   flagsNamed(flags, names).flatMap(({ value }) => value ?? []);
 
-function flagOf(word: string, next: string, valued: readonly string[]): Flag {
-  if (word.startsWith('--')) {
-    const [name = '', value] = word.split(/=(.*)/s);
-    if (value !== undefined) return { name, value, words: [word] };
-    return valued.includes(name) ? { name, value: next, words: [word, next] } : { name, words: [word] };
+function flagOf(word: string, next: string, { valued, switches }: Grammar): Flag {
+  const name = word.startsWith('--') ? word.replace(/=.*/s, '') : word.slice(0, 2);
+  if (valued.includes(name)) {
+    if (word === name) return { name, value: next, words: [word, next] };
+    return { name, value: word.slice(name.length).replace(/^=/, ''), words: [word] };
   }
-  const [letters = ''] = word.split('=');
-  const at = [...letters].findIndex((letter) => valued.includes(`-${letter}`));
-  if (at === -1) return { name: word, words: [word] };
-  const name = `-${word[at]}`;
-  if (at === word.length - 1) return { name, value: next, words: [word, next] };
-  return { name, value: word.slice(at + 1).replace(/^=/, ''), words: [word] };
+  if (switches === 'any' || switches.includes(name)) return { name, words: [word] };
+  throw refusal(
+    `The run does not know the flag \`${name}\` in this call, so it cannot keep the call away from your own data.`,
+    'Remove the flag.',
+  );
 }

@@ -19,6 +19,10 @@ echo 1 | docker compose exec -T files tee -a /data/note
 docker exec -u root "$files" sh -c 'echo 3 >> /data/note'
 docker container exec "$OWN_ID" sh -c 'echo 4 >> /data/note'
 docker compose run --remove-orphans files sh -c 'echo 5 >> /data/note; touch /uploads/new'
+docker compose run -v "$PWD:/project" files touch /project/uploads/through-parent
+docker run --rm -v "$PWD/uploads/child:/child" node:lts-slim touch /child/new
+docker exec "$files" ls /uploads/through-parent /uploads/child/new
+refused docker cp "$files:/data/note" uploads
 docker compose --profile test up -d --remove-orphans browser
 docker compose exec -T browser true
 docker compose run --rm tests sh -c 'echo "$PRICE" >> /data/note'
