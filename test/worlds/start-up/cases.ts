@@ -76,7 +76,10 @@ const cases: Readonly<Record<string, Case>> = {
     scripts: { api: server(fail, { restart: { on: 'exit' } }) },
     error: /after 120 s.*keeps exiting.*code 3.*no DATABASE_URL/,
   },
-  'a wrong port is named': { scripts: { api: server(listen(3000)) }, error: /api listens on port 3000 instead of 80/ },
+  'a wrong port is named': {
+    scripts: { api: server(listen(3000)) },
+    error: /api listens on port 3000, but not on 80, after 120 s/,
+  },
   'a port on loopback is named': { scripts: { api: server(listen(80, '127.0.0.1')) }, error: /on loopback only/ },
   'a node that clients use must open its port': {
     scripts: { api: server(idle, { dockerDefaults: true }) },

@@ -18,7 +18,7 @@ const closedPort = 'nothing is listening on the port';
 export interface Readiness {
   /**
    * @param purpose who waits: the run, another node, or another node that asks only the health check
-   * @throws HarnessError if the node exits, listens on the wrong port or times out, or if the run is interrupted
+   * @throws HarnessError if the node exits or times out, or if the run is interrupted
    */
   untilReady(purpose: 'run' | 'dependency' | 'healthy'): Promise<void>;
   /** Whether it has a port, and has exited since it was ready for the run. */
@@ -38,14 +38,15 @@ export function createReadiness(node: StartingNode, parts: Parts): Readiness {
   const checkPorts = createPortCheck(node, clock);
   const dropUnusedPort = createPortSearch(node, clock);
   const startedAt = clock.now();
-  let hasReported = false;
+  const reported = new Set<string | undefined>();
   let readyIncarnation = 0;
 
   const pause = async (began: Nanos, goal: string, problem?: StartupProblem): Promise<void> => {
     parts.throwIfFailed();
     if (signal?.aborted === true) throw interruptedError(`${node.id} was ready`);
-    if (!hasReported && clock.now() - startedAt > progressAfter) {
-      hasReported = true;
+    const isNews = reported.size === 0 || (problem !== undefined && !reported.has(problem.reason));
+    if (isNews && clock.now() - startedAt > progressAfter) {
+      reported.add(problem?.reason);
       // A failed check is normal during start-up. Only a wrong port is worth a remark.
       progress?.(`waiting for ${node.id} of ${target.name} to ${goal}${problem ? `: ${problem.reason}` : ''}`);
     }
@@ -79,7 +80,7 @@ export function createReadiness(node: StartingNode, parts: Parts): Readiness {
         if (purpose === 'run') readyIncarnation = node.incarnation();
         return parts.onReady?.(node.id, clock.now() - startedAt);
       }
-      const { wrongPort, isStuck } = await checkPorts();
+      const wrongPort = await checkPorts();
       const unused = state === closedPort ? await dropUnusedPort() : undefined;
       if (unused !== undefined) {
         const problem = wrongPort?.reason.replace(/^it/, node.id) ?? `${node.id} has not opened port ${unused}`;
@@ -92,15 +93,15 @@ export function createReadiness(node: StartingNode, parts: Parts): Readiness {
       }
       // It may need a node that has not started yet.
       if (purpose === 'run' && !parts.haveAllStarted()) deadline = clock.now() + limit;
-      else if (clock.now() >= deadline) throw nodeError(node, parts, wrongPort ?? (await timedOut(state, ready)));
-      // Giving up early is a guess that saves real time. Servers behind the clients' nodes often open other ports first.
-      else if (wrongPort && isStuck && !node.isBehind && !clock.isSimulated) throw nodeError(node, parts, wrongPort);
+      else if (clock.now() >= deadline) throw nodeError(node, parts, await timedOut(state, ready, wrongPort));
       await pause(began, 'start', node.isBehind ? undefined : wrongPort);
     }
     if (!(await hasFinished(node, parts))) throw await exitError(node, parts);
   };
 
-  async function timedOut(state: string, ready: Ready): Promise<StartupProblem> {
+  async function timedOut(state: string, ready: Ready, wrongPort?: StartupProblem): Promise<StartupProblem> {
+    if (wrongPort !== undefined)
+      return { ...wrongPort, reason: `${wrongPort.reason}, after ${waitedFor(limit, parts)}` };
     const exitCode = await node.exitCode();
     const where = node.mainPort === undefined ? '' : ` on port ${node.mainPort}`;
     const ifBusy = clock.isSimulated ? '' : ' On a busy machine, `run -j 1` starts one stack at a time.';

@@ -5,8 +5,6 @@ import type { ErrorCode } from '../../../core/util/errors.ts';
 import type { OpenPort, StartClock, StartingNode } from './model.ts';
 
 const checkInterval = milliseconds(500);
-/** How long a node's wrong ports must stay unchanged before it fails, depending on whether it is still logging. */
-const giveUpAfter = { silent: seconds(8), writing: seconds(25) };
 /** Those of Delve, the JVM, debugpy and Node.js. */
 const debuggerPorts = [2345, 5005, 5678, 9229];
 
@@ -16,11 +14,10 @@ export interface StartupProblem {
   readonly hint: string;
 }
 
-/** The function says what is wrong with the node's ports, and whether they and its output have stopped changing. */
+/** The function says what is wrong with the node's ports so far. A slow node may still open the right one. */
 export function createPortCheck(node: StartingNode, clock: StartClock) {
   const [mainPort, ...otherPorts] = node.setting.ports;
-  const [portsAge, outputAge] = [createAge(clock), createAge(clock)];
-  let result: { wrongPort?: StartupProblem | undefined; isStuck: boolean } = { isStuck: false };
+  let result: StartupProblem | undefined;
   let nextCheck = mainPort === undefined ? Number.POSITIVE_INFINITY : clock.now() + checkInterval;
   return async () => {
     if (clock.now() < nextCheck) return result;
@@ -28,11 +25,8 @@ export function createPortCheck(node: StartingNode, clock: StartClock) {
     const open = await node.listeners();
     // Once the node listens on the right port, checking stops, because it takes CPU time from the nodes.
     if (open.some(({ port, local }) => port === mainPort && !local)) nextCheck = Number.POSITIVE_INFINITY;
-    const unchanged = portsAge(JSON.stringify(open));
-    const silent = Math.min(unchanged, outputAge(node.lines()));
     const unexpected = open.filter(({ port }) => !otherPorts.includes(port));
-    const isStuck = silent > giveUpAfter.silent || unchanged > giveUpAfter.writing;
-    result = { wrongPort: misplaced(unexpected, mainPort), isStuck };
+    result = misplaced(unexpected, mainPort);
     return result;
   };
 }
@@ -76,7 +70,7 @@ function misplaced(open: readonly OpenPort[], mainPort: number | undefined): Sta
     return { code: 'bad-usage', reason, hint: 'Make it listen on 0.0.0.0.' };
   }
   const others = [...new Set(open.map(({ port }) => port))].sort((a, b) => a - b);
-  const reason = `it listens on port ${others.join(' and ')} instead of ${mainPort}`;
-  const hint = `Put the client port first in the \`ports\` of \`container\`, such as [${others[0]}], or make the node listen on ${mainPort}.`;
+  const reason = `it listens on port ${others.join(' and ')}, but not on ${mainPort}`;
+  const hint = `Check how far its log got. If clients are meant to use another port than ${mainPort}, put that one first in its \`ports\`.`;
   return { code: 'bad-usage', reason, hint };
 }
