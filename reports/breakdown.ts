@@ -7,6 +7,7 @@ import { type Recovery, recoveriesOf } from '../harness/core/measure/series.ts';
 import { type History, type Nanos, type NodeId, type Operation, unknownNode } from '../harness/core/model/types.ts';
 import { groupBy } from '../harness/core/util/groups.ts';
 import { jsonText, visible } from './text.ts';
+import { describeIntervals } from './timeline/intervals.ts';
 
 export interface Tally {
   readonly name: string;
@@ -30,6 +31,8 @@ export interface Breakdown {
   readonly idle: readonly NodeId[];
   /** When the load ended. The wait for the final reads that follows is not an outage. */
   readonly loadEnd: Nanos;
+  /** A sentence on the intervals of the load that had no success. */
+  readonly intervals: string;
   /** How long each fault affected the load. */
   readonly recoveries: readonly Recovery[];
 }
@@ -51,6 +54,7 @@ export function breakdownOf(
   const loadEnd = Math.min(planned, final[0]?.calledAt ?? endedAt);
   return {
     loadEnd,
+    intervals: describeIntervals(load, loadEnd),
     recoveries: recoveriesOf(load, { faults, endedAt: loadEnd }),
     nodes,
     actions: [

@@ -48,6 +48,10 @@ export function binsOf(outcomes: readonly Outcome[], endedAt: Nanos, atMost = 12
   });
 }
 
+/** Leaves out a shorter last bin, which would look like a drop. */
+export const wholeBins = (outcomes: readonly Outcome[], endedAt: Nanos, atMost: number): Bin[] =>
+  binsOf(outcomes, endedAt, atMost).filter(({ from, to }, _, [first]) => to - from === first?.to);
+
 function summarize(sorted: Float64Array): Pick<Bin, 'median' | 'p99' | 'slowest'> {
   const median = percentileOfSorted(sorted, 0.5);
   const p99 = percentileOfSorted(sorted, 0.99);

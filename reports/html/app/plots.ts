@@ -7,8 +7,9 @@ import type { VNode } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
 import { formatCount } from '../../../harness/core/measure/format.ts';
-import { type Bin, binsOf, metricsOf, type Outcome } from '../../../harness/core/measure/series.ts';
-import type { History, Nanos } from '../../../harness/core/model/types.ts';
+import { metricsOf, type Outcome, wholeBins } from '../../../harness/core/measure/series.ts';
+import type { History } from '../../../harness/core/model/types.ts';
+import type { Breakdown } from '../../breakdown.ts';
 import { outcomesOf, type RunPage } from '../../run-page.ts';
 import { durationText, faultText } from '../../text.ts';
 
@@ -26,8 +27,9 @@ function useScheme(): number {
   return turn;
 }
 
-export function Plots({ run, loadEnd, width }: { run: RunPage; loadEnd: Nanos; width: number }): VNode | null {
+export function Plots({ run, breakdown, width }: { run: RunPage; breakdown: Breakdown; width: number }): VNode | null {
   const { history } = run;
+  const { loadEnd, intervals } = breakdown;
   const [metric, setMetric] = useState('');
   if (history === undefined) return null;
   const metrics = metricsOf(history);
@@ -35,10 +37,11 @@ export function Plots({ run, loadEnd, width }: { run: RunPage; loadEnd: Nanos; w
   const outcomes = outcomesOf(run).filter(({ calledAt }) => calledAt < loadEnd);
   const load = { ...history, endedAt: loadEnd };
   const ended = outcomes.filter(({ returnedAt = Number.POSITIVE_INFINITY }) => returnedAt <= loadEnd);
+  const rateLabel = `Operations per second during the load, by outcome. ${intervals}`;
   const names = [...metrics.keys()].sort();
   const chosen = names.includes(metric) ? metric : names[0];
   return html`<div class="plots">
-    <${Chart} label=${rateLabel(ended, loadEnd)} draw=${(element: HTMLElement, w: number) => ratePlot(ended, load, element, w)} width=${width} of=${run} />
+    <${Chart} label=${rateLabel} draw=${(element: HTMLElement, w: number) => ratePlot(ended, load, element, w)} width=${width} of=${run} />
     <p class="legend" aria-hidden="true"><span class="l-ok">── ok</span> <span class="l-fail">- - failed</span> <span class="l-info">··· unknown</span> <span>▨ fault</span></p>
     <${Chart} label=${latencyLabel(outcomes)} draw=${(element: HTMLElement, w: number) => latencyPlot(outcomes, load, element, w)} width=${width} of=${run} />
     <p class="legend" aria-hidden="true"><span class="l-ok">● ok</span> <span class="l-fail">○ failed</span> <span class="l-info">△ unknown</span> <span>▨ fault</span></p>
@@ -85,17 +88,6 @@ function Chart(props: {
     };
   }, [props.of, props.width, scheme]);
   return html`<figure><figcaption>${props.label}</figcaption><div class="plot" ref=${container} role="img" aria-label=${props.label}></div></figure>` as VNode;
-}
-
-/** Leaves out a shorter last bin, which would look like a drop. */
-const wholeBins = (outcomes: readonly Outcome[], endedAt: Nanos, atMost: number): Bin[] =>
-  binsOf(outcomes, endedAt, atMost).filter(({ from, to }, _, [first]) => to - from === first?.to);
-
-function rateLabel(outcomes: readonly Outcome[], endedAt: Nanos): string {
-  const bins = wholeBins(outcomes, endedAt, 60);
-  const silent = bins.filter(({ ok }) => ok === 0).length;
-  const step = bins[0] === undefined ? 0 : bins[0].to - bins[0].from;
-  return `Operations per second during the load, by outcome. ${silent === 0 ? 'Every interval had a success.' : `No success in ${silent} of ${bins.length} intervals of ${durationText(step)}.`}`;
 }
 
 /** More dots would overlap and take seconds to draw. */

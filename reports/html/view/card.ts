@@ -97,7 +97,7 @@ export function RecoveryTable({ run, breakdown }: { run: RunPage; breakdown: Bre
   if (history === undefined || history.faults.length === 0) return null;
   const recoveries = new Map(breakdown.recoveries.map((recovered) => [recovered.fault, recovered]));
   const heads = ['fault', 'from', 'to', 'longest time without a success', 'recovery time', 'evidence of effect'];
-  const caption = `Faults in the ${run.name}. Recovery time is from the end of a fault to the first successful operation.`;
+  const caption = `Faults in the ${run.name}. Recovery time is from the end of a fault to the first successful operation. Both times include any in which no request was sent.`;
   return html`<${Table} label=${caption} caption=${caption} heads=${heads}>
     ${history.faults.map((fault) => {
       const recovered = recoveries.get(fault.id);

@@ -30,7 +30,7 @@ export function EvidenceSections(props: ViewProps & { flaw: FlawPage; several: b
       run === undefined || breakdown === undefined
         ? null
         : html`<section><h2>Latency, rate and recovery${of}</h2>
-      ${slots.Plots === undefined ? null : html`<${slots.Plots} key=${`${flaw.name}-${run.variant}`} run=${run} loadEnd=${breakdown.loadEnd} width=${state.width} />`}
+      ${slots.Plots === undefined ? null : html`<${slots.Plots} key=${`${flaw.name}-${run.variant}`} run=${run} breakdown=${breakdown} width=${state.width} />`}
       <details><summary>Show as table</summary><${RateTable} run=${run} /></details>
       <${RecoveryTable} run=${run} breakdown=${breakdown} /></section>`
     }

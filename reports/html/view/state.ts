@@ -2,6 +2,7 @@
 
 import type { StabilityMap } from '../../../harness/core/model/stability.ts';
 import type { Anomaly } from '../../../harness/core/model/verdict.ts';
+import type { Breakdown } from '../../breakdown.ts';
 import type { FindingPage, FlawPage } from '../../finding-page.ts';
 import type { RunPage } from '../../run-page.ts';
 import { outcomeOf } from '../../status.ts';
@@ -35,7 +36,7 @@ export interface Slots {
   readonly Particulars?: (props: { page: FindingPage }) => unknown;
   readonly ComparisonSection?: (props: { anomaly: Anomaly; isHeadline: boolean }) => unknown;
   readonly Stability?: (props: { map: StabilityMap }) => unknown;
-  readonly Plots?: (props: { run: RunPage; loadEnd: number; width: number }) => unknown;
+  readonly Plots?: (props: { run: RunPage; breakdown: Breakdown; width: number }) => unknown;
   readonly Timeline?: (props: {
     run: RunPage;
     width: number;

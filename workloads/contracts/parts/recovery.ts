@@ -40,8 +40,10 @@ export const recovered = (mayRefuse: (history: History) => readonly NodeId[]): C
     if (outcome === undefined) return abstained(name, 'the run had no recovery phase');
     if (outcome.result === 'unknown') return unknown(name, `no proof of recovery: ${outcome.because}`);
     if (outcome.result === 'refused') return measured(valid(name, `${outcome.because}, which the promises allow.`));
-    const served = history.operations.filter((one) => one.phase === 'final' && isOk(one));
-    return valid(name, `requests that succeeded after the last heal: ${formatCount(served.length)}`);
+    const requests = history.operations.filter(({ phase }) => phase === 'final');
+    // A contract sends none if the run has failed already, or if it promises nothing in this state.
+    if (requests.length === 0) return abstained(name, 'the recovery phase sent no request');
+    return valid(name, `requests that succeeded in the recovery phase: ${formatCount(requests.filter(isOk).length)}`);
   },
 });
 

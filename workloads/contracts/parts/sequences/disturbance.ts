@@ -17,7 +17,7 @@ export type Disturbance = Pause | Crowd;
 export function describeDisturbance(disturbance: Disturbance): string {
   const time = formatDuration(disturbance.lasts);
   return disturbance.kind === 'pause'
-    ? `Meanwhile, ${disturbance.node} is paused for ${time}, from ${formatDuration(disturbance.at)} on.`
+    ? `Meanwhile, ${disturbance.node} is paused for at least ${time}, from ${formatDuration(disturbance.at)} on.`
     : `Meanwhile, ${formatCount(disturbance.keys)} other keys are used once each, in the first ${time}.`;
 }
 

@@ -81,7 +81,7 @@ async function search(answer: (moves: string, sequence: number) => string | fals
 test('shrinks a failure to the moves that it needs, and cites their operation', async () => {
   const { verdicts, history } = await search((moves) => /a.*b.*c$/.test(moves) && 'wrong');
   const [{ reproduction = [], operations } = expect.unreachable()] = verdicts[0]?.anomalies ?? [];
-  expect(reproduction[0]).toMatch(/within 35 s of shrinking \(3 of \d+ steps\)/);
+  expect(reproduction[0]).toMatch(/at most 35 s of shrinking \(3 of \d+ steps\)/);
   expect(reproduction.slice(1).map((line) => line.at(-1))).toEqual(['a', 'b', 'c']);
   const cited = history.operations[operations[0] ?? -1];
   expect(history.operations.filter(({ key }) => key === cited?.key)).toHaveLength(3);

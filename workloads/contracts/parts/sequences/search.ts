@@ -4,6 +4,7 @@ import { counted, formatCount } from '../../../../harness/core/measure/format.ts
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Checker, Verdict } from '../../../../harness/core/model/verdict.ts';
 import { groupsOf } from '../../../../harness/core/util/groups.ts';
+import { injected } from '../history.ts';
 import { createNames } from '../keys.ts';
 import { mayBeCanceled } from './cancellation.ts';
 import type { Sequences } from './definition.ts';
@@ -193,7 +194,7 @@ async function shrinkFailures<Move>(search: Search<Move>, scale: Scale): Promise
   for (const { play, problem } of search.failures.values()) {
     const smallest = await shrink(play, problem, { ...search, budget });
     const size = `${smallest.sequence.length} of ${play.sequence.length} steps`;
-    const title = `The smallest sequence that failed within ${budget.text} of shrinking (${size}):`;
+    const title = `The sequence that still failed after at most ${budget.text} of shrinking (${size}), on the same running service:`;
     report(search, { play: smallest, problem }, title);
   }
 }
@@ -201,6 +202,11 @@ async function shrinkFailures<Move>(search: Search<Move>, scale: Scale): Promise
 function report<Move>({ controls, sequences }: Search<Move>, { play, problem }: Suspect<Move>, title: string): void {
   const reproduction = [title, ...linesOf(play.sequence, sequences.describe)];
   if (play.disturbance !== undefined) reproduction.push(describeDisturbance(play.disturbance));
+  const pauses = injected(controls.soFar(), 'pause').filter(({ from }) => from < play.part.from);
+  if (pauses.length > 0) {
+    const earlier = counted(pauses.length, 'earlier pause');
+    reproduction.push(`The service had been through ${earlier}, so these steps alone may not fail on a fresh one.`);
+  }
   controls.note(failingNote, {
     rule: problem.rule.name,
     anomaly: problem.anomaly?.name ?? '',
