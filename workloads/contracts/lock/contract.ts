@@ -112,6 +112,8 @@ function validate({ promises: given, has, timeout }: Given<Promises>): void {
       'Give the lease that is renewed, and no `freedWithin`.',
     );
   }
+  if (given.leaseFromGrant && given.lease === 'none')
+    throw mistake("`lock` has `leaseFromGrant`, but its `lease` is 'none'.", 'Give the lease, or remove the promise.');
   if (minWait > maxWait) throw mistake('`lock` has a `minWait` above its `maxWait`.', 'Lower it, or raise `maxWait`.');
   if (maxWait > 0 && maxWait + transitMargin >= timeout)
     throw mistake('`lock` cannot check the wait, because a request would end first.', 'Use a longer `timeoutMs`.');

@@ -45,6 +45,23 @@ test.each<[string, Draft[], string[]]>([
   expect(found([acquire('a', { token: 1 }, 0), ...later])).toEqual(anomalies);
 });
 
+test('a late grant fails if renewals cover all of its wait', () => {
+  const renew = (at: number) => ok('renew', { owner: 'a' }, null, at, at + 1, on);
+  const waited = [acquire('a', true, 0), acquire('b', true, 10, 2500)];
+  expect(found([...waited, ...[700, 1400, 2100].map(renew)])).toEqual(['double-grant']);
+  expect(found([...waited, ...[700, 2100].map(renew)])).toEqual([]);
+});
+
+const fromGrant = model(givenOf({ ...promised, leaseFromGrant: true }));
+
+test('a grant right after a late one fails only with `leaseFromGrant`', () => {
+  const operations = [acquire('a', true, 0), acquire('b', true, 10, 1050), acquire('c', true, 1100)];
+  expect(found(operations)).toEqual([]);
+  expect(problemsOf(fromGrant, { operations })).toEqual(['double-grant']);
+  // Without a holder to wait for, the answer may only have been slow.
+  expect(problemsOf(fromGrant, { operations: operations.slice(1) })).toEqual([]);
+});
+
 test('an owner must not be confirmed after another has had the lock, unless it has renewed or just resumed', () => {
   const lost = [acquire('a', true, 0), acquire('b', true, 1500), release('b', 1600)];
   const check = ok('isHeld', { owner: 'a' }, true, 2000, 2001, on);
@@ -127,6 +144,7 @@ test.each(['refuses', 'waits'])('accepts a lock that %s under any delay, but not
       freeAt = Math.min(freeAt, releasedAt + 1);
     }
     expect(found(operations)).toEqual([]);
+    expect(problemsOf(fromGrant, { operations })).toEqual([]);
     const held = random.pick(holdsOf(historyOf({ operations }), 1e9).filter(({ from, until }) => until - from > 2e6));
     expect(found([...operations, acquire('intruder', true, held.from / 1e6)])).toContain('double-grant');
   }),

@@ -22,6 +22,7 @@ import { grantsWhenFree, handovers, holderKeepsLock } from './rules/availability
 import { expiry } from './rules/expiry.ts';
 import { withoutGuesses } from './rules/guesses.ts';
 import { byLock, cannotFollow, confirmedHoldsOf, type Hold, holderOf, isGrant } from './rules/holds.ts';
+import { afterWaits } from './rules/late-grants.ts';
 import { deadlocks, fairness, longestWait, shortestWait } from './rules/queues.ts';
 import { silentRetakes } from './rules/retakes.ts';
 
@@ -38,9 +39,10 @@ const maxReported = 5;
 const oneHolder = (promises: Promises): Checker => ({
   name,
   check(history) {
-    const holds = confirmedHoldsOf(history, leaseOf(promises)).map((hold) =>
+    const confirmed = confirmedHoldsOf(history, leaseOf(promises)).map((hold) =>
       promises.breaksDeadlockWithin === undefined ? hold : revocable(hold),
     );
+    const holds = afterWaits(confirmed, promises);
     const grants = holds.filter(({ grant }) => isGrant(grant));
     const kinds = [
       doubleGrants(holds, history, promises),
@@ -51,10 +53,10 @@ const oneHolder = (promises: Promises): Checker => ({
     const anomalies = kinds.flatMap((found) => found.slice(0, maxReported));
     if (anomalies[0] !== undefined) return invalid(name, anomalies, anomalies[0].because);
     if (!holds.some(({ from, until }) => from < until)) return abstained(name, 'no grant arrived within its lease');
-    return valid(
-      name,
-      `${formatCount(grants.length)} grants${promises.tokens ? ' and their tokens' : ''} were checked`,
-    );
+    const checked = `${formatCount(grants.length)} grants${promises.tokens ? ' and their tokens' : ''} were checked`;
+    const late = grants.filter(({ from, until, release }) => from >= until && until !== release?.calledAt).length;
+    if (late === 0) return valid(name, checked);
+    return valid(name, `${checked}; the lease of ${formatCount(late)} may have been over when they arrived`);
   },
 });
 

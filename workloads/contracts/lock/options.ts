@@ -31,8 +31,10 @@ interface LockClient {
 }
 
 const fields = {
-  /** The shortest time for which a grant lasts, or `'none'` if it lasts until it is released. */
+  /** The shortest time for which a grant lasts, counted from its request, or `'none'` if it lasts until it is released. */
   lease: z.union([z.literal('none'), duration]).describe("a duration with a unit, such as '2s', or 'none'"),
+  /** The lease counts from the grant, so an owner who has waited still gets all of it. */
+  leaseFromGrant: flag.optional(),
   /** The node that granted a lock renews its lease until it is released. Scenarios that wait for an expiry are then left out. */
   renewsItself: flag.optional(),
   /** What grants, the order of tokens and the newest token that `write` has seen survive on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */

@@ -37,7 +37,7 @@ export function holderOf({ input, completion: { type, output } }: Operation): Ho
 }
 
 /** Clocks run at different rates, and stores round their deadlines. */
-export const earliestExpiry = ({ calledAt }: Operation, lease: Nanos): Nanos =>
+export const earliestExpiry = ({ calledAt }: Pick<Operation, 'calledAt'>, lease: Nanos): Nanos =>
   calledAt + 0.99 * lease - milliseconds(2);
 
 export const requestsByLock = ({ operations }: History): readonly [Operation, ...Operation[]][] =>

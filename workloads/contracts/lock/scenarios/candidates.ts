@@ -8,6 +8,7 @@ import { durationText } from '../../parts/unpromised.ts';
 import type { Promises } from '../options.ts';
 import { leaseOf } from '../options.ts';
 import { byLock, holdsOf, isRefusal } from '../rules/holds.ts';
+import { isLateGrant } from '../rules/late-grants.ts';
 import { leastWait, queuedIn, waitsIn } from '../rules/queues.ts';
 
 /** In fewer queues, owners who poll may be served in order by chance. */
@@ -32,6 +33,8 @@ export function candidates({ promises }: Given<Promises>, history: History): Can
   const holds = holdsOf(history, leaseOf(promises));
   if (holds.every(({ token }) => token !== undefined) && byLock(holds).length < holds.length)
     found.push({ promise: 'tokens', value: true, rule: 'one-holder' });
+  if (holds.some(({ grant }) => isLateGrant(grant, leaseOf(promises))))
+    found.push({ promise: 'leaseFromGrant', value: true, rule: 'one-holder', isUsual: true, isPartlyTested: true });
 
   const refusalTimes = waitsIn(history, promises).filter(isRefusal).map(timeOf);
   const quickest = refusalTimes.reduce((least, time) => Math.min(least, time), never);

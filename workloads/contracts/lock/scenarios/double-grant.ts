@@ -6,7 +6,9 @@ import type { Operation } from '../../../../harness/core/model/types.ts';
 import { type Need, needsOperation, needsPromise } from '../../parts/definition.ts';
 import { survivesKill, survivesPowerLoss } from '../../parts/promises.ts';
 import { expires, type Promises } from '../options.ts';
-import { earliestExpiry, holderOf, isGrant, isRefusal } from '../rules/holds.ts';
+import { earliestExpiry, holderOf, isGrant } from '../rules/holds.ts';
+import { mustBeAnswered, mustBeConsidered, visitAndChallenge, wasConsidered } from './evidence.ts';
+import { nodeCutOff } from './partition.ts';
 import { type Locks, mustUse, needsExpiry, needsLease, scenario, timeToExpire } from './scenario.ts';
 
 const racedLocks = ({ vary }: Locks): number => vary(8, 10, 12);
@@ -20,16 +22,10 @@ async function race({ visit, vary, giveUp }: Locks, keys: readonly string[]): Pr
   return `${keys.length} races of ${rivals} owners led to ${formatCount(grants)} grants`;
 }
 
-/** A request that times out was waiting for its turn. Any other error says nothing about the lock. */
-const wasConsidered = (request: Operation): boolean =>
-  isGrant(request) || isRefusal(request) || hasErrorKind(request.completion, 'timeout');
-
 /** Asks each node for a lock that is held. */
-async function challenge({ clientNodes, ask, mustStillHold, giveUp }: Locks, grant: Operation): Promise<void> {
-  mustStillHold(grant);
-  const answers = await Promise.all(clientNodes.map((node) => ask(grant.key ?? '', node)));
-  if (!answers.some(wasConsidered))
-    giveUp('each request for a held lock ended in an error: `acquire` must wait or return false');
+async function challenge(locks: Locks, grant: Operation): Promise<void> {
+  locks.mustStillHold(grant);
+  await mustBeConsidered(locks, await Promise.all(locks.clientNodes.map((node) => locks.ask(grant.key ?? '', node))));
 }
 
 const contention = scenario({
@@ -54,15 +50,18 @@ const repeatedRelease = scenario({
         `${former.key} was released, but was granted again only when its lease had ended: check \`release\``,
       );
     }
-    for (let left = locks.vary(1, 2, 3); left > 0; left--) await locks.use('release', former);
+    const repeats: Operation[] = [];
+    for (let left = locks.vary(1, 2, 3); left > 0; left--) repeats.push(await locks.use('release', former));
     await challenge(locks, holder);
+    mustBeAnswered(locks, repeats);
     return `each node was asked for ${holder.key} after a former holder had released it again`;
   },
 });
 
 const leaseEnds = scenario({
   name: 'lease-ends',
-  about: 'Others ask throughout a lease. A former holder releases too late, and several owners race for expired locks.',
+  about:
+    'Others ask throughout a lease, and after a late grant. A former holder releases too late, and several owners race for expired locks.',
   needs: [needsExpiry],
   leases: 3,
   async steps(locks) {
@@ -74,13 +73,14 @@ const leaseEnds = scenario({
       [...locks.vary([0.25, 0.5, 0.75], [0.1, 0.4, 0.7], [0.35, 0.6, 0.8]), 0.9].map(async (share) => {
         const { key, calledAt } = await take();
         await sleep(Math.max(0, calledAt + share * lease - locks.now()));
-        await locks.ask(key);
+        await (locks.needsEvidence ? visitAndChallenge(locks, key) : locks.ask(key));
       }),
     );
     await sleep(timeToExpire(promises) - 0.9 * lease);
     const holder = await take(former.key);
-    await locks.use('release', former);
+    const lateRelease = await locks.use('release', former);
     await challenge(locks, holder);
+    mustBeAnswered(locks, [lateRelease]);
     return `a former holder released too late, and ${await race(
       locks,
       abandoned.map(({ key }) => key),
@@ -140,23 +140,6 @@ async function writeLate({ use, giveUp }: Locks, former: Operation): Promise<voi
   const { completion } = await use('write', former);
   if (completion.type === 'info') giveUp(`the late write has no known outcome (${completion.error})`);
 }
-
-const nodeCutOff = scenario({
-  name: 'node-cut-off',
-  about: 'A node is cut off from all others. Each node is then asked for the same lock.',
-  // Without a lease, a lock may rightly end with its connection.
-  needs: [needsLease, { text: 'a second node', isMet: ({ service }) => service.nodes.length > 1 }],
-  nemeses: ['partition'],
-  async steps({ random, clientNodes, inject, newKey, ask, take }) {
-    const side = random.shuffle(clientNodes).slice(0, 1);
-    const cut = await inject('partition', { side });
-    const key = newKey();
-    await Promise.all([...clientNodes, ...side].map((node) => ask(key, node)));
-    await cut.heal();
-    await take();
-    return `each node was asked for ${key} while ${side[0]} was cut off`;
-  },
-});
 
 const clockJump = scenario({
   name: 'clock-jump',

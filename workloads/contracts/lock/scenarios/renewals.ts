@@ -1,10 +1,12 @@
 /** Situations in which an owner renews its lease, or asks whether it still has it. */
 
+import type { Operation } from '../../../../harness/core/model/types.ts';
 import { needsOperation } from '../../parts/definition.ts';
 import { isOk } from '../../parts/history.ts';
 import { transitMargin } from '../../parts/limits.ts';
 import { maxOf } from '../../parts/sorted.ts';
 import { expires } from '../options.ts';
+import { mustBeAnswered, mustBeConsidered, requestsForHeldLocks, visitAndChallenge } from './evidence.ts';
 import type { Locks, Use } from './scenario.ts';
 import { mustUse, scenario, timeToExpire } from './scenario.ts';
 
@@ -25,6 +27,7 @@ const leaseRenewed = scenario({
     );
     const { length } = counts.filter((count) => count > 1);
     if (length === 0) locks.giveUp('no lease was renewed twice: check `renew`');
+    if (locks.needsEvidence) await mustBeConsidered(locks, requestsForHeldLocks(locks));
     return `${length} leases were renewed up to ${maxOf(counts)} times while other owners asked for their locks`;
   },
 });
@@ -36,7 +39,7 @@ async function keepRenewing(locks: Locks, pace: number, ending: 'releases' | 'va
   const end = holder.calledAt + renewedLeases * lease;
   async function askThroughout(): Promise<void> {
     while (now() < end + lease) {
-      await visit(holder.key);
+      await (locks.needsEvidence ? visitAndChallenge(locks, holder.key) : visit(holder.key));
       await sleep(lease / 8);
     }
   }
@@ -80,17 +83,18 @@ const lateCalls = 5;
 async function askLate(locks: Locks, action: Use): Promise<string> {
   const { take, use, visit, sleep, promises } = locks;
   const expiry = timeToExpire(promises) + 2 * transitMargin;
+  const lateAnswers: Operation[] = [];
   async function play(isReleased: boolean, hasSuccessor: boolean): Promise<void> {
     const former = await take();
     await mustUse(locks, action, former);
     await (isReleased ? mustUse(locks, 'release', former) : sleep(expiry));
     const holder = hasSuccessor ? await take(former.key) : former;
-    await use(action, former);
+    lateAnswers.push(await use(action, former));
     const rival = visit(former.key);
     // These must not keep the successor's lease alive.
     for (let left = hasSuccessor ? lateCalls : 0; left > 0; left--) {
       await sleep(expiry / lateCalls);
-      await use(action, former);
+      lateAnswers.push(await use(action, former));
     }
     if (!expires(promises)) await use('release', holder);
     await rival;
@@ -98,6 +102,7 @@ async function askLate(locks: Locks, action: Use): Promise<string> {
   }
   const endings = expires(promises) ? [true, false] : [true];
   await Promise.all(endings.flatMap((isReleased) => [play(isReleased, true), play(isReleased, false)]));
+  mustBeAnswered(locks, lateAnswers);
   return `${2 * endings.length} former holders called \`${action}\`, half of them when the lock had a new holder`;
 }
 

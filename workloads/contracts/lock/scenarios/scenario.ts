@@ -1,6 +1,7 @@
 /** What the scenarios do with a lock. Each request has a new owner, so a re-entrant lock needs no special case. */
 import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
+import { runsWith } from '../../../../harness/core/model/revision.ts';
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import { Refusal } from '../../../../harness/core/util/errors.ts';
@@ -19,6 +20,8 @@ export interface Locks extends StepControls {
   readonly lease: Nanos;
   /** Whether the client has the operation `write`. */
   readonly canWrite: boolean;
+  /** False in the replay of a run from before `lockEvidence`, whose steps must stay as they were. */
+  readonly needsEvidence: boolean;
   newKey(): string;
   /** Asks once. Default: at the next node, for a new owner. */
   ask(key: string, node?: NodeId, owner?: string): Promise<Operation>;
@@ -27,8 +30,8 @@ export interface Locks extends StepControls {
   take(key?: string): Promise<Operation & { readonly key: string }>;
   /** Acts as the owner of the grant. */
   use(action: Use, grant: Operation): Promise<Operation>;
-  /** Asks once. Keeps a grant for a moment, and then releases it. */
-  visit(key: string, node?: NodeId): Promise<Operation>;
+  /** Asks once. Keeps a grant for a moment, and then releases it. `whileHeld` may keep it for longer. */
+  visit(key: string, node?: NodeId, whileHeld?: (grant: Operation) => Promise<void>): Promise<Operation>;
   /** Gives up if the lease may be over, because a second grant would then be legal. */
   mustStillHold(grant: Operation): void;
 }
@@ -100,6 +103,7 @@ export function locksOf(controls: StepControls, promises: Promises, canWrite: bo
     promises,
     lease,
     canWrite,
+    needsEvidence: runsWith('lockEvidence', controls.soFar().header),
     newKey: () => `lock-${++keys}`,
     ask: (key, node = clientNodes[turns++ % clientNodes.length] as NodeId, owner = `owner-${++owners}`) =>
       send({ action: 'acquire', key, node, input: { owner } }),
@@ -118,9 +122,10 @@ export function locksOf(controls: StepControls, promises: Promises, canWrite: bo
         },
       ),
     use: (action, grant) => send({ action, key: grant.key ?? '', node: grant.node, input: holderOf(grant) }),
-    async visit(key, node) {
+    async visit(key, node, whileHeld) {
       const answer = await locks.ask(key, node);
       if (!isGrant(answer)) return answer;
+      if (whileHeld !== undefined) await whileHeld(answer);
       await sleep(moment);
       await locks.use('release', answer);
       return answer;
