@@ -84,6 +84,15 @@ describe('at a random moment', () => {
   });
 });
 
+it.each(['stale-read', 'lost-write'])('a lost write has only that name if %s is known', async (anomaly) => {
+  const { findings, sweep } = await explore(
+    ({ writesAtCrash }) => (writesAtCrash > 5 ? answerWith('stale-read', 'lost-write') : answerWith()),
+    [{ anomaly }],
+  );
+  expect(new Set(findings.map(({ name }) => name))).toEqual(new Set(['lost-write']));
+  expect(sweep.doubts).toBeUndefined();
+});
+
 it('a hook that never succeeds has no passed point', async () => {
   const result = await explore(({ action }) => (action === 'trim' ? refused : answerWith()));
   expect(shows(result, 'The hook `trim` never succeeded (HTTP 404)')).toBe(true);

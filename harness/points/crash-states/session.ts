@@ -232,7 +232,9 @@ export class Session {
   #anomalies(): Anomaly[] {
     const history = this.soFar();
     const anomalies = this.run.store.rules.flatMap((rule) => rule.check(history).anomalies);
-    return anomalies.sort((a, b) => Math.max(...a.operations) - Math.max(...b.operations));
+    return withoutReadsOfLosses(anomalies, history).sort(
+      (a, b) => Math.max(...a.operations) - Math.max(...b.operations),
+    );
   }
 
   /** An unusable answer counts only if it lasts, because a store may serve a placeholder while it starts. */
@@ -261,6 +263,13 @@ export class Session {
 
   #recordFault = (nemesis: string, what: string, options: JsonObject, from: Nanos): number =>
     this.recorder.fault({ nemesis, what, options, from, nodes: [this.#id], struck: [] });
+}
+
+/** The rules report a lost write as a stale read too, but a finding has one name. */
+function withoutReadsOfLosses(anomalies: readonly Anomaly[], history: History): Anomaly[] {
+  const keyOf = ({ operations }: Anomaly): string | undefined => history.operations[Math.max(...operations)]?.key;
+  const lostKeys = new Set(anomalies.filter(({ name }) => name === 'lost-write').map(keyOf));
+  return anomalies.filter((anomaly) => anomaly.name !== 'stale-read' || !lostKeys.has(keyOf(anomaly)));
 }
 
 const errorOf = ({ action }: Invocation, completion: Completion): string | undefined =>
