@@ -15,7 +15,7 @@ export interface File {
 
 type Change =
   | { readonly kind: 'create'; readonly name: string; readonly file: File }
-  | { readonly kind: 'rename'; readonly from: string; readonly to: string }
+  | { readonly kind: 'rename'; readonly from: string; readonly to: string; readonly isFolder: boolean }
   | { readonly kind: 'remove'; readonly name: string };
 
 export type Directory = ReturnType<typeof createDirectory>;
@@ -71,9 +71,9 @@ export function createDirectory() {
       if (!linked.has(content)) return undefined;
       return [...cached.keys()].filter((name) => get(name).content === content);
     },
-    rename(from: string, to: string): void {
+    rename(from: string, to: string, isFolder: boolean): void {
       get(from);
-      change({ kind: 'rename', from, to });
+      change({ kind: 'rename', from, to, isFolder });
     },
     remove(name: string): void {
       get(name);
@@ -106,10 +106,14 @@ function apply(names: Map<string, File>, change: Change): void {
       names.set(change.name, change.file);
       break;
     case 'rename': {
-      const file = names.get(change.from);
-      if (file === undefined || change.from === change.to) break;
-      names.delete(change.from);
-      names.set(change.to, file);
+      const { from, to, isFolder } = change;
+      const inside = isFolder ? [...names.keys()].filter((name) => name.startsWith(`${from}/`)) : [];
+      for (const name of [from, ...inside]) {
+        const file = names.get(name);
+        if (file === undefined || from === to) continue;
+        names.delete(name);
+        names.set(to + name.slice(from.length), file);
+      }
       break;
     }
     case 'remove':

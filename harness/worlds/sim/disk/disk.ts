@@ -32,6 +32,8 @@ export interface SimDisk extends Disk {
   syncNow(file?: string): Error | undefined;
   /** The file's contents, which keep their identity across renames and restarts. Writing to them bypasses faults. */
   find(file: string): FileContent | undefined;
+  /** With `isFolder`, all names that begin with `from/` move too, in one step. */
+  rename(from: string, to: string, isFolder?: boolean): void;
   /** Gives a file a further name: a hard link. */
   link(from: string, to: string): void;
   /** All names of a file, or undefined if it has never had a hard link. */
@@ -108,10 +110,10 @@ export function createDisk(scheduler: Scheduler, random: Random, options: DiskOp
       check('changes', 'truncate', name);
       directory.get(name).content.truncate(length);
     },
-    rename(from, to) {
+    rename(from, to, isFolder = false) {
       check('changes', 'rename', from);
       check('growth', 'rename', from);
-      directory.rename(from, to);
+      directory.rename(from, to, isFolder);
     },
     link(from, to) {
       check('changes', 'link', to);

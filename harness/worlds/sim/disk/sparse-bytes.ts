@@ -1,0 +1,68 @@
+/** The bytes of a file, in chunks. Unwritten bytes read as zeros and take no memory, so a database can preallocate gigabytes. */
+
+const chunkSize = 256 * 1024;
+const smallestChunk = 1024;
+
+export class SparseBytes {
+  length = 0;
+  /** Has holes. A chunk grows by doubling, and all bytes past `length` are 0. */
+  private chunks: Uint8Array[] = [];
+
+  /** Returns a copy. */
+  read(start: number, wantedEnd: number): Uint8Array {
+    const end = Math.min(wantedEnd, this.length);
+    const result = new Uint8Array(Math.max(0, end - start));
+    for (let at = start; at < end; ) {
+      const within = at % chunkSize;
+      const chunk = this.chunks[(at - within) / chunkSize];
+      if (chunk !== undefined) result.set(chunk.subarray(within, within + end - at), at - start);
+      at += chunkSize - within;
+    }
+    return result;
+  }
+
+  write(offset: number, bytes: Uint8Array): void {
+    for (let done = 0; done < bytes.length; ) {
+      const within = (offset + done) % chunkSize;
+      const size = Math.min(bytes.length - done, chunkSize - within);
+      const chunk = this.reserve((offset + done - within) / chunkSize, within + size);
+      chunk.set(size === bytes.length ? bytes : bytes.subarray(done, done + size), within);
+      done += size;
+    }
+    this.length = Math.max(this.length, offset + bytes.length);
+  }
+
+  resize(length: number): void {
+    if (length < this.length) {
+      const last = Math.floor(length / chunkSize);
+      this.chunks.length = Math.min(this.chunks.length, last + 1);
+      this.chunks[last]?.fill(0, length % chunkSize);
+    }
+    this.length = length;
+  }
+
+  /** A copy of the first `length` bytes. */
+  prefix(length: number): SparseBytes {
+    const copy = new SparseBytes();
+    copy.chunks = this.chunks.map((chunk) => chunk.slice());
+    copy.length = this.length;
+    copy.resize(length);
+    return copy;
+  }
+
+  /** The parts that may be other than zero, with their offsets. They are no copies. */
+  extents(): (readonly [number, Uint8Array])[] {
+    return this.chunks.flatMap((chunk, index) => [
+      [index * chunkSize, chunk.subarray(0, this.length - index * chunkSize)] as const,
+    ]);
+  }
+
+  private reserve(index: number, size: number): Uint8Array {
+    const chunk = this.chunks[index];
+    if (chunk !== undefined && chunk.length >= size) return chunk;
+    const grown = new Uint8Array(Math.min(chunkSize, Math.max(size, 2 * (chunk?.length ?? 0), smallestChunk)));
+    if (chunk !== undefined) grown.set(chunk);
+    this.chunks[index] = grown;
+    return grown;
+  }
+}
