@@ -30,10 +30,21 @@ const layers = [
   { files: ['harness/worlds/sim'], folders: ['core'], packages: ['node:v8', 'node:module', 'node:vm'], seeded: true },
   // These put real programs on simulated time, so they need the real clocks and modules that they replace.
   {
-    files: ['harness/worlds/sim/{programs,node,lockstep,services}'],
+    files: ['harness/worlds/sim/{programs,node,native,lockstep,linux,services}'],
     folders: ['core', 'common', 'programs'],
-    packages: ['node:*', '@balena/dockerignore', 'acorn', 'esbuild', 'get-tsconfig', 'resolve-pkg-maps', 'undici'],
+    packages: [
+      'node:*',
+      '@balena/dockerignore',
+      'acorn',
+      'esbuild',
+      'get-tsconfig',
+      'resolve-pkg-maps',
+      'tar-stream',
+      'undici',
+    ],
   },
+  // The image of a Linux program comes from the engine.
+  { files: ['harness/worlds/sim/services/linux'], folders: ['core', 'programs', 'docker'], packages: ['node:*'] },
   { files: ['harness/worlds/common'], folders: ['core'], packages: ['node:*'] },
   {
     files: ['harness/worlds/docker'],

@@ -38,7 +38,11 @@ const phases = [
     },
     {
       e2e: (node) => vitest(node, '--config', 'vitest.e2e.config.ts', '--exclude', inChromium),
-      lint: (node) => node.whenIdle('node_modules/@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '.'),
+      lint: async (node) =>
+        Math.max(
+          await node.whenIdle('node_modules/@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '.'),
+          await node.whenIdle('node_modules/tsx/dist/cli.mjs', 'scripts/lint-c.ts'),
+        ),
       // Each further thread would check the shared types again, and the build has already emitted the declarations.
       typecheck: (node) =>
         node.whenIdle(

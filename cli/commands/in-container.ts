@@ -11,7 +11,7 @@ import type { ImageRecipe } from '../../harness/core/model/target.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
 import { connectEngine, requireEngine } from '../../harness/worlds/docker/engine/engine.ts';
 import { targetImage } from '../../harness/worlds/docker/images/images.ts';
-import { openCache } from '../../harness/worlds/sim/lockstep/cache.ts';
+import { openCache } from '../../harness/worlds/sim/native/cache.ts';
 
 /** The esbuild in `node_modules` may be built for macOS. */
 const recipe: ImageRecipe = {

@@ -3,7 +3,7 @@
  * changes a few dozen, so the folder of a finished run is repaired and used again.
  */
 import { copyFileSync, lstatSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
-import { createScratchFolder, createServerFolder, giveToServer } from './scratch.ts';
+import { createScratchFolder, createServerFolder, giveToServer } from '../native/scratch.ts';
 
 export interface DataFolder {
   readonly path: string;

@@ -5,11 +5,11 @@ import { appendFileSync, closeSync, cpSync, existsSync, openSync, readFileSync, 
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { HarnessError } from '../../../core/util/errors.ts';
-import { cachedFolder } from './cache.ts';
+import { cachedFolder } from '../native/cache.ts';
+import { createScratchFolder, giveToServer, serverUser } from '../native/scratch.ts';
 import { type PostgresConfig, toArguments } from './postgres-config.ts';
 import type { PostgresSetup } from './postgres-setup.ts';
 import type { ServerBinary } from './requirements.ts';
-import { createScratchFolder, giveToServer, serverUser } from './scratch.ts';
 import { cannotExecute, serverFolder } from './server-process.ts';
 
 interface Inputs {

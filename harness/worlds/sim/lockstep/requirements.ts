@@ -1,8 +1,9 @@
-/** Finds what lockstep needs on this machine: Linux with glibc, a C compiler and the servers. */
+/** Finds what lockstep needs on this machine: Linux with glibc, and the servers. */
 import { execFileSync } from 'node:child_process';
-import { accessSync, constants, existsSync, readdirSync, realpathSync } from 'node:fs';
-import { delimiter, join, resolve } from 'node:path';
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
+import { join } from 'node:path';
 import { HarnessError } from '../../../core/util/errors.ts';
+import { onPath } from '../native/on-path.ts';
 
 export interface ServerBinary {
   readonly path: string;
@@ -29,16 +30,6 @@ export function requireGlibc(): string {
   throw missing(
     `PostgreSQL and Redis run in the simulator only on Linux with glibc, and this machine ${system}.`,
     'Use a machine with Debian, Ubuntu or Fedora.',
-  );
-}
-
-export function findCompiler(): string {
-  const { CC } = process.env;
-  const [compiler] = (CC ? [CC] : ['cc', 'gcc', 'clang']).flatMap(onPath);
-  if (compiler !== undefined) return compiler;
-  throw missing(
-    `PostgreSQL and Redis need a C compiler to run in the simulator, and ${CC ? `CC=${CC} was not found` : 'none is on PATH'}.`,
-    'Install one with `apt-get install gcc libc6-dev`.',
   );
 }
 
@@ -114,21 +105,5 @@ function outputOf(program: string, argument: string): string {
     return execFileSync(program, [argument], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
   } catch {
     return '';
-  }
-}
-
-/** All executables that a shell could mean by `name`. */
-function onPath(name: string): string[] {
-  const folders = name.includes('/') ? ['.'] : (process.env.PATH ?? '').split(delimiter);
-  return folders.map((folder) => resolve(folder, name)).filter(isExecutable);
-}
-
-function isExecutable(path: string): boolean {
-  if (!existsSync(path)) return false;
-  try {
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
   }
 }

@@ -4,11 +4,11 @@ import { StringDecoder } from 'node:string_decoder';
 import type { Nanos } from '../../../core/model/types.ts';
 import { errorMessage, HarnessError } from '../../../core/util/errors.ts';
 import { epochMs } from '../clock.ts';
+import { serverUser } from '../native/scratch.ts';
 import type { Cancel, Listener, Machine, Stream, StreamEvents } from '../programs/machine.ts';
 import { type Addon, type Handle, type Report, readReport, reportBufferSize, type ServerEvent } from './addon.ts';
 import { Connection, type ConnectionOwner } from './connection.ts';
 import type { Native } from './native.ts';
-import { serverUser } from './scratch.ts';
 
 export interface ServerCommand {
   readonly description: string;

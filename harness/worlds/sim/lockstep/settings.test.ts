@@ -2,10 +2,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
+import { findCompiler } from '../native/compile.ts';
+import { lockstepBuild } from './native.ts';
 import { postgresConfig } from './postgres-config.ts';
 import { postgresSetup } from './postgres-setup.ts';
 import { redisConfig } from './redis-config.ts';
-import { findCompiler, findRedis, versionDifferences } from './requirements.ts';
+import { findRedis, versionDifferences } from './requirements.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-settings-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -73,7 +75,7 @@ describe('the requirements', () => {
   it('offers the container if the compiler or a server is missing', () => {
     for (const name of ['PATH', 'CC', 'PITCHPOLE_REDIS']) vi.stubEnv(name, '');
     const offer = expect.objectContaining({ code: 'missing', hint: expect.stringContaining('in-container') });
-    expect(findCompiler).toThrow(offer);
+    expect(() => findCompiler(lockstepBuild)).toThrow(offer);
     expect(() => findRedis('Redis')).toThrow(offer);
   });
 

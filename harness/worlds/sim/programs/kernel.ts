@@ -66,7 +66,11 @@ export function createKernel(options: KernelOptions, maxHosts: number): Kernel {
         kernel,
         observer,
         clock: createClock(scheduler, random.split(`clock:${id}`), clockOptions),
-        disk: createDisk(scheduler, random.split(`disk:${id}`), { ...diskDefaults, ...options.disk }),
+        disk: createDisk(scheduler, random.split(`disk:${id}`), {
+          ...diskDefaults,
+          ...program.diskOptions,
+          ...options.disk,
+        }),
         random: random.split(`node:${id}`),
       });
       internet.add(host, aliases);

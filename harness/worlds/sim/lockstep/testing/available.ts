@@ -1,6 +1,8 @@
 /** Skips tests on a machine that cannot run the servers, unless skipping is forbidden. */
 import { errorMessage } from '../../../../core/util/errors.ts';
-import { findCompiler, findPostgres, findRedis, requireGlibc } from '../requirements.ts';
+import { findCompiler } from '../../native/compile.ts';
+import { lockstepBuild } from '../native.ts';
+import { findPostgres, findRedis, requireGlibc } from '../requirements.ts';
 
 /** Returns true and prints a notice if the tests of `what` must be skipped. */
 export function lacksServers(what: string): boolean {
@@ -8,7 +10,7 @@ export function lacksServers(what: string): boolean {
   if (PITCHPOLE_REQUIRE_LOCKSTEP === '1' || PITCHPOLE_REQUIRE_CONTAINERS === '1') return false;
   try {
     requireGlibc();
-    findCompiler();
+    findCompiler(lockstepBuild);
     findPostgres();
     findRedis('Redis');
     return false;

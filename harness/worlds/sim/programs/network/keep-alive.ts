@@ -1,21 +1,21 @@
 /** TCP keep-alive. A probe is not a packet: it is answered if the peer can be reached in both directions. */
 import type { Nanos } from '../../../../core/model/types.ts';
 import { type Alarm, createAlarm } from '../../scheduler.ts';
+import type { Probes } from '../machine.ts';
 import type { Socket } from './socket.ts';
 
 /** libuv's settings. */
-const interval: Nanos = 1_000_000_000;
-const maxUnanswered = 10;
+const defaultProbes: Probes = { interval: 1_000_000_000, count: 10 };
 
 /** Probes the peer whenever the connection has been idle for `idle`, until the alarm is cancelled. */
-export function startKeepAlive(socket: Socket, idle: Nanos): Alarm {
+export function startKeepAlive(socket: Socket, idle: Nanos, { interval, count } = defaultProbes): Alarm {
   const { scheduler, internet } = socket.host.kernel;
   let unanswered = 0;
   const alarm = createAlarm(scheduler, () => {
     const { host, peer, heardAt } = socket;
     const isDue = scheduler.now >= heardAt + idle && socket.sender.isIdle();
     if (isDue && !(internet.isReachable(host, peer.host) && internet.isReachable(peer.host, host))) {
-      if (++unanswered > maxUnanswered) socket.fail('ETIMEDOUT');
+      if (++unanswered > count) socket.fail('ETIMEDOUT');
       else alarm.set(scheduler.now + interval);
       return;
     }

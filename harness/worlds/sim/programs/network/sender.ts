@@ -35,6 +35,9 @@ export class Sender {
   readonly to: ProgramHost;
   /** `write` has returned false, and `drained` has not followed yet. */
   isFull = false;
+  /** See `Stream.setUserTimeout`. It is checked at each retransmission. */
+  userTimeout: Nanos = Number.POSITIVE_INFINITY;
+  private unacknowledgedSince: Nanos = 0;
   /** SYN has been sent, and not answered yet. */
   isConnecting = false;
   /** Sees the data of each new segment. If it returns true, that segment and all later ones wait for `release`. */
@@ -207,7 +210,9 @@ export class Sender {
   private retransmit(): void {
     const oldest = this.segments.find(({ state }) => state === 'lost' || state === 'unconfirmed');
     if (oldest === undefined) return;
-    if (++this.timeouts > this.retry().retries) this.events.timedOut();
+    if (this.timeouts === 0) this.unacknowledgedSince = oldest.sentAt;
+    const isOverdue = this.internet.scheduler.now - this.unacknowledgedSince >= this.userTimeout;
+    if (++this.timeouts > this.retry().retries || isOverdue) this.events.timedOut();
     else this.transmit(oldest);
   }
 

@@ -3,7 +3,7 @@ import type { Nanos } from '../../../../core/model/types.ts';
 import { eventCode } from '../../fingerprint.ts';
 import type { Alarm } from '../../scheduler.ts';
 import type { ProgramHost } from '../host.ts';
-import type { Endpoint, Stream, StreamEvents } from '../machine.ts';
+import type { Endpoint, Probes, Stream, StreamEvents } from '../machine.ts';
 import type { Handle, ProgramProcess } from '../process.ts';
 import { headerSize } from './internet.ts';
 import { startKeepAlive } from './keep-alive.ts';
@@ -86,10 +86,14 @@ export class Socket implements Stream, Handle {
     this.notify();
   }
 
-  setKeepAlive(idle: Nanos | undefined): void {
+  setKeepAlive(idle: Nanos | undefined, probes?: Probes): void {
     this.keepAlive?.cancel();
     if (idle === undefined || this.isClosed || this.isGone) return;
-    this.keepAlive = startKeepAlive(this, idle);
+    this.keepAlive = startKeepAlive(this, idle, probes);
+  }
+
+  setUserTimeout(timeout: Nanos | undefined): void {
+    this.sender.userTimeout = timeout ?? Number.POSITIVE_INFINITY;
   }
 
   end(): void {

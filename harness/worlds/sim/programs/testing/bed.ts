@@ -42,6 +42,7 @@ export function createBed(options: Partial<KernelOptions> = {}) {
   const lines: PrintedLine[] = [];
   const exits: Exit[] = [];
   const substitutions = new Set<string>();
+  const gaps = new Set<string>();
   const nowMs = (): number => scheduler.now / 1e6;
   const host = (id: NodeId): ProgramHost => {
     const found = internet.hosts.find((each) => each.id === id);
@@ -66,6 +67,7 @@ export function createBed(options: Partial<KernelOptions> = {}) {
     lines: lines as readonly PrintedLine[],
     exits: exits as readonly Exit[],
     substitutions: substitutions as ReadonlySet<string>,
+    gaps: gaps as ReadonlySet<string>,
     nowMs,
     /** For its `disk`, `clock` and `address`. */
     host,
@@ -77,6 +79,7 @@ export function createBed(options: Partial<KernelOptions> = {}) {
           lines.push({ atMs: nowMs(), node: id, stream, text });
         },
         substituted: (text: string) => void substitutions.add(text),
+        lacked: (what: string) => void gaps.add(what),
         exited(status: number | string, error: unknown) {
           exits.push({ atMs: nowMs(), node: id, status, ...(error === undefined ? {} : { error }) });
         },

@@ -1,0 +1,126 @@
+/** A system call that the kernel has passed on. Its methods take the position of an argument, from 0. */
+import { isUtf8 } from 'node:buffer';
+import { At, Errno, type ErrorName, longAt, Missing } from '../abi.ts';
+import { Inode } from '../files/inode.ts';
+import { existing, lookUp } from '../files/lookup.ts';
+import type { OpenFile } from '../files/open-files.ts';
+import type { Place } from '../files/walk.ts';
+import type { Notice } from '../link/protocol.ts';
+import type { Process, System } from '../system.ts';
+import { Open } from '../x86-64.ts';
+
+export interface Caller {
+  readonly system: System;
+  readonly process: Process;
+}
+
+/** A result, perhaps with bytes for the program's memory. With `wait`, the thread waits for `finish`. With `retry`, it calls again soon. */
+export type Reply =
+  | number
+  | 'wait'
+  | 'retry'
+  | { readonly result: number; readonly address: number; readonly bytes: Uint8Array };
+
+/** System calls by name. A handler throws an `Errno` to fail. */
+export type Handlers = Readonly<Record<string, (call: Call) => Reply>>;
+
+const maxPathSize = 4096;
+
+export class Call implements Caller {
+  readonly system: System;
+  readonly process: Process;
+  readonly number: number;
+  readonly thread: number;
+  private readonly handles: readonly number[];
+  private readonly args: Buffer;
+
+  constructor(system: System, process: Process, { values, bytes }: Notice) {
+    this.system = system;
+    this.process = process;
+    this.number = values[0];
+    this.thread = values[2];
+    this.handles = values.slice(3);
+    this.args = Buffer.from(bytes);
+  }
+
+  int(index: number): number {
+    return this.args.readInt32LE(8 * index);
+  }
+
+  long(index: number): number {
+    return longAt(this.args, 8 * index);
+  }
+
+  bytes(index: number, size: number): Buffer {
+    return this.peek(this.long(index), size);
+  }
+
+  text(index: number): string {
+    return this.peekText(this.long(index), maxPathSize);
+  }
+
+  /** The reply that fills the buffer to which an argument points. */
+  output(index: number, bytes: Uint8Array, result = 0): Reply {
+    return { result, address: this.long(index), bytes };
+  }
+
+  /** @param otherwise the error for a pipe, a socket or the like */
+  file(index: number, otherwise: ErrorName = 'EINVAL'): OpenFile {
+    const handle = this.handle(index);
+    if (handle < 0) throw new Errno(otherwise);
+    const file = this.system.files.get(handle);
+    if (file.flags & Open.path) throw new Errno('EBADF');
+    return file;
+  }
+
+  /** What a descriptor of any kind refers to. */
+  inode(index: number): Inode {
+    const handle = this.handle(index);
+    // The high number keeps two pipes from looking like one file.
+    return handle > 0
+      ? this.system.files.get(handle).inode
+      : new Inode(2 ** 31 + this.int(index), '', { mode: -handle });
+  }
+
+  /** Resolves a path, relative to the working folder. */
+  place(index: number, followsLast: boolean): Place<Inode> {
+    return lookUp(this, this.process.workingFolder, this.text(index), followsLast);
+  }
+
+  /** Resolves a descriptor of a folder and the path after it. */
+  placeAt(index: number, followsLast: boolean, path = this.text(index + 1)): Place<Inode> {
+    return lookUp(this, path.startsWith('/') ? this.process.workingFolder : this.folder(index), path, followsLast);
+  }
+
+  /** Like `placeAt`, for a file that must exist, with the `At` flags of the call. */
+  inodeAt(index: number, flags = 0): Inode {
+    const path = flags & At.emptyPath && this.long(index + 1) === 0 ? '' : this.text(index + 1);
+    if (flags & At.emptyPath && path === '') return this.folder(index);
+    return existing(this.placeAt(index, !(flags & At.noFollow), path));
+  }
+
+  peek(address: number, size: number): Buffer {
+    return Buffer.from(this.system.link.perform('peek', [address, size]).bytes);
+  }
+
+  peekText(address: number, maxSize: number): string {
+    const { bytes } = this.system.link.perform('peek-string', [address, maxSize]);
+    if (!isUtf8(bytes)) throw new Missing('EILSEQ', 'a name that is not UTF-8');
+    return bytes.toString();
+  }
+
+  poke(address: number, bytes: Uint8Array): void {
+    this.system.link.perform('poke', [address], bytes);
+  }
+
+  private folder(index: number): Inode {
+    return this.int(index) === At.workingFolder ? this.process.workingFolder : this.inode(index);
+  }
+
+  /** See `handle_of` in the kernel, which sends that of mmap's fifth argument in every place. */
+  private handle(index: number): number {
+    const handle = this.handles[index] ?? this.handles[0];
+    if (!handle) throw new Errno('EBADF');
+    return handle;
+  }
+}

@@ -1,0 +1,94 @@
+/** Finds what a path runs: a program, or the interpreter of a script. */
+import { getSystemErrorMap } from 'node:util';
+import { Errno, longAt } from '../abi.ts';
+import { parseElf } from '../elf/elf.ts';
+import { type Binary, loadProgram } from '../elf/load.ts';
+import type { Inode } from '../files/inode.ts';
+import { existing, lookUp } from '../files/lookup.ts';
+import type { Call, Caller, Handlers, Reply } from './call.ts';
+import { isExecutable } from './status.ts';
+
+const maxWordSize = 128 * 1024;
+const maxTotalSize = 2 * 2 ** 20;
+const maxFirstLine = 256;
+const maxNestedScripts = 4;
+
+export const execCalls: Handlers = {
+  execve: (call) => execute(call, call.text(0), wordsAt(call, call.long(1)), wordsAt(call, call.long(2))),
+};
+
+/** The paths at which a shell looks for a command. */
+export const candidatesFor = (name: string, { PATH = '' }: Readonly<Record<string, string>>): string[] =>
+  name.includes('/') ? [name] : PATH.split(':').map((folder) => `${folder || '.'}/${name}`);
+
+/** Runs the arguments of a process that the simulator has started, in the container's environment. */
+export function startCommand(caller: Caller): Reply {
+  const { options, machine } = caller.system;
+  const { args } = caller.process;
+  const variables = { HOSTNAME: options.hostname ?? machine.id, ...options.environment };
+  const environment = Object.entries(variables).map(([name, value]) => `${name}=${value}`);
+  const notFound = new Errno('ENOENT');
+  let failure = notFound;
+  for (const path of candidatesFor(args[0] ?? '', options.environment)) {
+    try {
+      return execute(caller, path, args, environment);
+    } catch (error) {
+      if (!(error instanceof Errno)) throw error;
+      if (error.number !== notFound.number) failure = error;
+    }
+  }
+  machine.print('stderr', `exec ${args[0]}: ${getSystemErrorMap().get(-failure.number)?.[1] ?? 'exec format error'}\n`);
+  throw failure;
+}
+
+function execute(
+  caller: Caller,
+  path: string,
+  args: readonly string[],
+  environment: readonly string[],
+  depth = 0,
+): Reply {
+  if (Buffer.byteLength([...args, ...environment].join(' ')) > maxTotalSize) throw new Errno('E2BIG');
+  const inode = executableAt(caller, path);
+  const [, interpreter, argument] =
+    /^#![ \t]*([^ \t\n]+)[ \t]*([^\n]*?)[ \t]*(?:\n|$)/.exec(Buffer.from(inode.read(0, maxFirstLine)).toString()) ?? [];
+  if (interpreter !== undefined) {
+    if (depth === maxNestedScripts) throw new Errno('ELOOP');
+    return execute(
+      caller,
+      interpreter,
+      [interpreter, ...(argument ? [argument] : []), path, ...args.slice(1)],
+      environment,
+      depth + 1,
+    );
+  }
+  const program = binaryOf(inode);
+  const linker = program.linker === undefined ? undefined : binaryOf(executableAt(caller, program.linker));
+  loadProgram(caller, { program, linker, path, args, environment });
+  caller.process.executable = inode.lastPath;
+  caller.process.args = args;
+  return 0;
+}
+
+function executableAt(caller: Caller, path: string): Inode {
+  const inode = existing(lookUp(caller, caller.process.workingFolder, path, true));
+  if (!isExecutable(inode)) throw new Errno('EACCES');
+  return inode;
+}
+
+function binaryOf(inode: Inode): Binary {
+  const elf = parseElf((offset, size) => inode.read(offset, size));
+  if (elf === undefined) throw new Errno('ENOEXEC');
+  return { ...elf, inode };
+}
+
+/** Reads a list of strings that ends with a null pointer. */
+function wordsAt(call: Call, list: number): string[] {
+  const words: string[] = [];
+  if (list === 0) return words;
+  for (;;) {
+    const address = longAt(call.peek(list + 8 * words.length, 8), 0);
+    if (address === 0) return words;
+    words.push(call.peekText(address, maxWordSize));
+  }
+}

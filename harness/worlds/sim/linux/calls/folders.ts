@@ -1,0 +1,53 @@
+/** Lists folders, and changes the working folder. */
+import { resolve } from 'node:path';
+import { Errno, isFolder, roundUp, struct, typeOf } from '../abi.ts';
+import type { Inode } from '../files/inode.ts';
+import { existing, inodeAt, namesIn } from '../files/lookup.ts';
+import type { Call, Handlers, Reply } from './call.ts';
+
+const headerSize = 19;
+const encodeHeader = struct(headerSize, { inode: [0, 8], next: [8, 8], size: [16, 2], type: [18, 1] });
+
+export const folderCalls: Handlers = {
+  chdir: (call) => enter(call, existing(call.place(0, true))),
+  fchdir: (call) => enter(call, call.inode(0)),
+  getcwd(call) {
+    const bytes = Buffer.from(`${pathOfFolder(call, call.process.workingFolder)}\0`);
+    if (bytes.length > call.long(1)) throw new Errno('ERANGE');
+    return call.output(0, bytes, bytes.length);
+  },
+  getdents64(call) {
+    const file = call.file(0, 'ENOTDIR');
+    const folder = pathOfFolder(call, file.inode);
+    // ext4 lists names in the order of their hashes, so a program must not rely on any order.
+    if (file.position === 0 || file.listing === undefined)
+      file.listing = ['.', '..', ...call.system.machine.random.shuffle(namesIn(call, folder))];
+    const records: Buffer[] = [];
+    let room = call.int(2);
+    for (const name of file.listing.slice(file.position)) {
+      const size = roundUp(headerSize + Buffer.byteLength(name) + 1, 8);
+      if (size > room && records.length === 0) throw new Errno('EINVAL');
+      if (size > room) break;
+      file.position++;
+      const inode = inodeAt(call, resolve(folder, name));
+      if (inode === undefined) continue;
+      const header = encodeHeader({ inode: inode.number, next: file.position, size, type: typeOf(inode) >> 12 });
+      records.push(Buffer.concat([header, Buffer.from(name)], size));
+      room -= size;
+    }
+    return call.output(1, Buffer.concat(records), call.int(2) - room);
+  },
+};
+
+function enter({ process }: Call, folder: Inode): Reply {
+  if (!isFolder(folder)) throw new Errno('ENOTDIR');
+  process.workingFolder = folder;
+  return 0;
+}
+
+function pathOfFolder({ system }: Call, folder: Inode): string {
+  if (!isFolder(folder)) throw new Errno('ENOTDIR');
+  const path = system.tree.pathOf(folder);
+  if (path === undefined) throw new Errno('ENOENT');
+  return path;
+}

@@ -1,0 +1,72 @@
+/** Maps files into a process's memory. */
+import { Errno, isFile, Mapping, Protection, roundUp } from '../abi.ts';
+import { syncContents } from '../files/contents.ts';
+import { FileMemory } from '../files/file-memory.ts';
+import type { Inode } from '../files/inode.ts';
+import { canRead, canWrite } from '../files/open-files.ts';
+import type { System } from '../system.ts';
+import { pageSize } from '../x86-64.ts';
+import type { Handlers } from './call.ts';
+
+interface Range {
+  readonly address: number;
+  readonly size: number;
+  readonly protection: number;
+  readonly flags: number;
+}
+
+const synchronously = 4;
+
+export const mappingCalls: Handlers = {
+  mmap(call) {
+    const { system } = call;
+    const range = { address: call.long(0), size: call.long(1), protection: call.int(2), flags: call.int(3) };
+    const [file, offset] = [call.file(4, 'ENODEV'), call.long(5)];
+    const { inode } = file;
+    const isShared = (range.flags & Mapping.shared) !== 0;
+    const changesFile = isShared && (range.protection & Protection.write) !== 0;
+    if (offset < 0 || offset % pageSize !== 0) throw new Errno('EINVAL');
+    if (!canRead(file) || (changesFile && !canWrite(file))) throw new Errno('EACCES');
+    if (inode.original.device === 'zero') return mapZeros(system, range);
+    if (!isFile(inode)) throw new Errno('ENODEV');
+
+    const address = mapFile(system, inode, offset, range);
+    if (changesFile) inode.memory?.allowWrites();
+    if (isShared)
+      system.mappings.add({ process: call.process.id, address, size: roundUp(range.size, pageSize), file, offset });
+    return address;
+  },
+  msync(call) {
+    if (call.long(0) % pageSize !== 0) throw new Errno('EINVAL');
+    const parts = call.system.mappings.within(call.process.id, call.long(0), roundUp(call.long(1), pageSize));
+    if (!(call.int(2) & synchronously)) return 0;
+    for (const { file, offset, size } of parts) file.inode.memory?.collect(offset, offset + size);
+    return syncContents(
+      call.system,
+      parts.map(({ file }) => file.inode),
+      call.thread,
+    );
+  },
+};
+
+/** Returns the address. The file must be open. One of the host is mapped from a descriptor that cannot write. */
+export function mapFile(
+  { link }: System,
+  inode: Inode,
+  offset: number,
+  { address, size, protection, flags }: Range,
+): number {
+  const { data } = inode.original;
+  if (inode.content === undefined && data !== undefined && 'file' in data) {
+    return link.perform(
+      'map',
+      [address, size, protection, flags, -1, data.offset + offset],
+      Buffer.from(`${data.file}\0`),
+    ).values[0];
+  }
+  inode.memory ??= new FileMemory(link, inode);
+  return link.perform('map', [address, size, protection, flags, inode.memory.kernelDescriptor, offset]).values[0];
+}
+
+export const mapZeros = ({ link }: System, { address, size, protection, flags }: Range): number =>
+  link.perform('map', [address, size, protection, flags | Mapping.anonymous, -1]).values[0];

@@ -1,0 +1,264 @@
+/**
+ * One start of a Linux program, with all its processes. Each event lets its kernel run until all threads wait, and answers the
+ * kernel's questions in the meantime.
+ */
+import { constants } from 'node:os';
+import { StringDecoder } from 'node:string_decoder';
+import { milliseconds, seconds } from '../../../core/model/define.ts';
+import { assert } from '../../../core/util/errors.ts';
+import { epochMs } from '../clock.ts';
+import { StoppedCall } from '../node/fs/stopped-call.ts';
+import type { Cancel, Machine, RunningProgram } from '../programs/machine.ts';
+import { asErrno, hex } from './abi.ts';
+import { Call, type Reply } from './calls/call.ts';
+import { startCommand } from './calls/exec.ts';
+import { read, write } from './calls/read-write.ts';
+import { performCall } from './calls/table.ts';
+import { Locks } from './files/locks.ts';
+import { Mappings } from './files/mappings.ts';
+import { OpenFiles } from './files/open-files.ts';
+import { startWriteBack } from './files/write-back.ts';
+import { Gaps } from './gaps.ts';
+import { explainHalt, Halt } from './halts.ts';
+import type { KernelTools } from './link/addon.ts';
+import { Link } from './link/link.ts';
+import type { Notice } from './link/protocol.ts';
+import { ipNumber } from './network/addresses.ts';
+import { Sockets } from './network/sockets.ts';
+import type { Process, System } from './system.ts';
+import { callNames } from './x86-64.ts';
+
+/** The program runs as under `docker run --init`, so signals have their default effects. The kernel numbers the others from 8. */
+const mainProcess = 7;
+const checkProcess = 6;
+
+const checkInterval = milliseconds(500);
+const checkTimeout = seconds(30);
+
+/** Each start draws how many of a million system calls switch to another thread, and how many stall their own. */
+const switchRates = [0, 20_000, 200_000];
+const stallRates = [0, 100, 1000];
+
+const noDeadline = -1;
+
+export class Container implements RunningProgram {
+  readonly usesMicrotasks = false;
+  isHealthy = false;
+  private readonly machine: Machine;
+  private readonly system: System;
+  private readonly sockets: Sockets;
+  private readonly processes = new Map<number, Process>();
+  private readonly decoders = { stdout: new StringDecoder(), stderr: new StringDecoder() };
+  private readonly postRun: (value: undefined) => void;
+  private isRunPosted = false;
+  private deadline = noDeadline;
+  private cancelTimer: Cancel | undefined;
+  private cancelCheckTimeout: Cancel | undefined;
+
+  constructor(parts: Pick<System, 'machine' | 'options' | 'tree' | 'cpus'>, tools: KernelTools) {
+    const { machine, options } = parts;
+    const link = new Link(tools, (notice) => this.take(notice));
+    const locks = new Locks();
+    const files = new OpenFiles(locks);
+    const post: System['post'] = (type, values, bytes) => {
+      link.add(type, values, bytes);
+      this.wake();
+    };
+    const gaps = new Gaps(machine, options.ignoredCalls ?? []);
+    this.machine = machine;
+    this.system = { ...parts, link, locks, files, mappings: new Mappings(files), gaps, post };
+    this.sockets = new Sockets(this.system);
+    this.postRun = machine.event(() => this.run());
+    this.enter(() => this.boot());
+  }
+
+  enter(event: () => void): void {
+    try {
+      event();
+    } catch (error) {
+      throw error instanceof Halt ? explainHalt(this.machine.id, error) : error;
+    }
+  }
+
+  signal(name: string): void {
+    const number = Number(name) || constants.signals[name.toUpperCase().replace(/^(SIG)?/, 'SIG') as NodeJS.Signals];
+    this.system.post('signal', [mainProcess, number]);
+  }
+
+  dispose(): void {
+    this.system.link.close();
+    this.system.files.releaseAll();
+  }
+
+  private boot(): void {
+    const { machine, link, options } = this.system;
+    const { random } = machine;
+    link.exchange();
+    const rates = [random.pick(switchRates), random.pick(stallRates)];
+    link.add('configure', [random.int(0, 2 ** 31), ipNumber(machine.address), epochMs / 1000, ...rates]);
+    this.start(mainProcess, options.command);
+    this.scheduleHealthCheck();
+    startWriteBack(this.system);
+  }
+
+  private start(id: number, args: readonly string[]): void {
+    const { tree, options, post } = this.system;
+    const { uid, gid } = options;
+    const workingFolder = tree.workingFolder();
+    this.processes.set(id, {
+      id,
+      args,
+      executable: '',
+      workingFolder,
+      umask: 0o022,
+      uid,
+      gid,
+      groups: [gid],
+      limits: {},
+    });
+    post('start', [id, Number(id === mainProcess)]);
+  }
+
+  private scheduleHealthCheck(): void {
+    const { machine, options, post } = this.system;
+    const { healthCheck } = options;
+    if (healthCheck === undefined) return;
+    machine.after(checkInterval, () => {
+      this.start(checkProcess, healthCheck);
+      this.cancelCheckTimeout = machine.after(checkTimeout, () =>
+        post('signal', [checkProcess, constants.signals.SIGKILL]),
+      );
+    });
+  }
+
+  /** All events of one instant reach the kernel together, as after a real pause. */
+  private wake(): void {
+    if (!this.isRunPosted) this.postRun(undefined);
+    this.isRunPosted = true;
+  }
+
+  private run(): void {
+    const { machine, link } = this.system;
+    this.isRunPosted = false;
+    link.add('run', [machine.clock.monotonic(), Math.round(machine.clock.now())]);
+    for (let question = link.exchange(); machine.isAlive(); question = link.exchange()) {
+      if (question.type === 'idle') {
+        this.sleepUntil(question.values[0]);
+        return;
+      }
+      const reply = this.replyTo(question);
+      if (!machine.isAlive()) return;
+      if (typeof reply === 'string') link.add(reply);
+      else if (typeof reply === 'number') link.add('return', [reply]);
+      else link.add('return', [reply.result, reply.address], reply.bytes);
+    }
+  }
+
+  private sleepUntil(deadline: number): void {
+    if (deadline === this.deadline) return;
+    this.cancelTimer?.();
+    this.deadline = deadline;
+    if (deadline === noDeadline) return;
+    this.cancelTimer = this.machine.after(deadline - this.machine.clock.monotonic(), () => {
+      this.deadline = noDeadline;
+      this.wake();
+    });
+  }
+
+  private replyTo(question: Notice): Reply {
+    try {
+      return this.answer(question);
+    } catch (error) {
+      // At a crash point, the thread waits for good, and the others may go on until the crash.
+      if (error instanceof StoppedCall) error.stop(true);
+      if (error instanceof StoppedCall || !this.machine.isAlive()) return 'wait';
+      const errno = asErrno(error);
+      if (errno === undefined) throw error;
+      return -errno.number;
+    }
+  }
+
+  private answer(question: Notice): Reply {
+    const { system } = this;
+    const { type, values, bytes } = question;
+    switch (type) {
+      case 'call':
+        return performCall(new Call(system, this.processOf(values[1]), question));
+      case 'read':
+        return read(system, values);
+      case 'write':
+        return write(system, values, bytes);
+      case 'connect':
+        return this.sockets.connect(values);
+      case 'load':
+        return startCommand({ system, process: this.processOf(values[0]) });
+      default:
+        assert(type === 'flush', `the kernel waits for an answer to ${type}`);
+        return 0;
+    }
+  }
+
+  private take(notice: Notice): void {
+    const { machine, files, locks, mappings, gaps } = this.system;
+    const { values, bytes } = notice;
+    if (!machine.isAlive()) return;
+    switch (notice.type) {
+      case 'print':
+        this.print(values[0] === 1 ? 'stdout' : 'stderr', bytes);
+        break;
+      case 'file-closed':
+        locks.releaseAll(files.get(values[0]).inode, values[1]);
+        break;
+      case 'file-released':
+        files.release(files.get(values[0]));
+        break;
+      case 'remapped':
+        mappings.remap(values);
+        break;
+      case 'made-writable':
+        for (const { file } of mappings.within(values[0], values[1], values[2])) file.inode.memory?.allowWrites();
+        break;
+      case 'forked':
+        this.processes.set(values[1], { ...this.processOf(values[0]), id: values[1] });
+        mappings.inherit(values[0], values[1]);
+        break;
+      case 'exited':
+        this.exited(values[0], values[1]);
+        break;
+      case 'missing':
+        gaps.missingCall(callNames.get(values[0]) ?? '', `${bytes} ${values[1] < 256 ? values[1] : hex(values[1])}`);
+        break;
+      default:
+        this.sockets.take(notice);
+    }
+  }
+
+  private print(stream: 'stdout' | 'stderr', bytes: Buffer): void {
+    const text = this.decoders[stream].write(bytes);
+    this.system.gaps.printed(text);
+    this.machine.print(stream, text);
+  }
+
+  /** @param status as `wait` reports it */
+  private exited(id: number, status: number): void {
+    const { machine, mappings, link, gaps } = this.system;
+    this.processes.delete(id);
+    mappings.removeAll(id);
+    link.reap();
+    if (id === checkProcess) {
+      this.cancelCheckTimeout?.();
+      this.isHealthy = status === 0;
+      if (!this.isHealthy) this.scheduleHealthCheck();
+    } else if (id === mainProcess) {
+      if (status !== 0) gaps.failed();
+      const signal = status & 0x7f;
+      machine.exit(signal === 0 ? status >> 8 : 128 + signal);
+    }
+  }
+
+  private processOf(id: number): Process {
+    const process = this.processes.get(id);
+    assert(process !== undefined, `there is no process ${id}`);
+    return process;
+  }
+}

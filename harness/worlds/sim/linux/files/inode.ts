@@ -1,0 +1,58 @@
+/** A file, folder, link or device, whatever its names are. Changes to its attributes are durable at once. */
+import { epochMs } from '../../clock.ts';
+import type { FileContent } from '../../disk/file-content.ts';
+import { isFolder, second } from '../abi.ts';
+import { type Entry, readEntry } from '../image/layer.ts';
+import { pageSize } from '../x86-64.ts';
+import type { FileMemory } from './file-memory.ts';
+
+const dayBeforeStart = epochMs / 1000 - 86_400;
+
+export class Inode {
+  readonly number: number;
+  readonly original: Entry;
+  readonly target: string | undefined;
+  mode: number;
+  uid: number;
+  gid: number;
+  /** In nanoseconds since 1970. */
+  accessed: bigint;
+  modified: bigint;
+  changed: bigint;
+  /** The name by which it was last found. `Tree.pathOf` checks it. */
+  lastPath: string;
+  /** Takes the place of the original's data once the program has made or changed it. */
+  content: FileContent | undefined;
+  /** Exists from its first mapping until it is no longer open. */
+  memory: FileMemory | undefined;
+  opens = 0;
+
+  constructor(number: number, path: string, original: Entry) {
+    this.number = number;
+    this.lastPath = path;
+    this.original = original;
+    this.target = original.target;
+    this.mode = original.mode;
+    this.uid = original.uid ?? 0;
+    this.gid = original.gid ?? 0;
+    this.modified = BigInt(original.modified ?? dayBeforeStart) * second;
+    this.accessed = this.modified;
+    this.changed = this.modified;
+  }
+
+  size(): number {
+    if (isFolder(this)) return pageSize;
+    if (this.target !== undefined) return Buffer.byteLength(this.target);
+    return this.content?.length() ?? this.original.data?.length ?? 0;
+  }
+
+  read(offset: number, size: number): Uint8Array {
+    this.memory?.collect(offset, offset + size);
+    return this.content?.read(offset, offset + size) ?? readEntry(this.original, offset, size);
+  }
+
+  touch(now: bigint): void {
+    this.modified = now;
+    this.changed = now;
+  }
+}

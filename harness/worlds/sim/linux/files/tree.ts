@@ -1,0 +1,199 @@
+/**
+ * The names in one container's file system, for the length of a run. What the program makes lies over the mounted layers. In the
+ * data folder, it is on the machine's disk. Elsewhere it is on a second disk that gets no faults, as on containers.
+ *
+ * A disk has only files, by their whole paths. A folder or a link is an empty file whose inode says what it is.
+ */
+import { basename, dirname } from 'node:path';
+import { epochMs } from '../../clock.ts';
+import { createDisk, type SimDisk } from '../../disk/disk.ts';
+import type { FileContent } from '../../disk/file-content.ts';
+import { isWithin } from '../../node/fs/paths.ts';
+import { passCrashPoint } from '../../node/fs/stopped-call.ts';
+import { diskDefaults } from '../../options.ts';
+import type { FileCall, Machine } from '../../programs/machine.ts';
+import { createScheduler } from '../../scheduler.ts';
+import { Errno, isFolder } from '../abi.ts';
+import { type Entry, readEntry } from '../image/layer.ts';
+import { Mounted } from '../image/mounted.ts';
+import { systemMounts } from '../image/system-files.ts';
+import type { LinuxOptions } from '../options.ts';
+import { Inode } from './inode.ts';
+import { childOf } from './walk.ts';
+
+const epoch = BigInt(epochMs) * 1_000_000n;
+
+export class Tree {
+  private machine: Machine;
+  private readonly layers: Mounted;
+  private readonly otherDisk: SimDisk;
+  private readonly dataFolder: string | undefined;
+  private readonly startFolder: string;
+  private readonly stored = new WeakMap<FileContent, Inode>();
+  /** The inodes of the layers. Undefined hides an entry that has been removed, or moved to a disk. */
+  private readonly originals = new Map<string, Inode | undefined>();
+  private lastNumber = 1;
+
+  constructor(machine: Machine, { mounts, dataFolder, workingFolder, hostname }: LinuxOptions, cpus: number) {
+    this.machine = machine;
+    this.layers = new Mounted(
+      [...systemMounts(hostname ?? machine.id, machine.address, cpus), ...mounts],
+      [workingFolder, dataFolder ?? '/'],
+    );
+    this.otherDisk = createDisk(createScheduler(), machine.random.split('other files'), diskDefaults);
+    this.startFolder = this.layers.realPath(workingFolder);
+    this.dataFolder = dataFolder && this.layers.realPath(dataFolder);
+    if (this.dataFolder !== undefined) this.storeChildren(this.dataFolder);
+    machine.disk.settleDirectory();
+  }
+
+  /** Each start of the program has its own view of the machine. */
+  attach(machine: Machine): void {
+    this.machine = machine;
+  }
+
+  /** The wall clock, in nanoseconds since 1970. */
+  now(): bigint {
+    return epoch + BigInt(Math.round(this.machine.clock.now()));
+  }
+
+  workingFolder(): Inode {
+    return this.find(this.startFolder) ?? (this.find('/') as Inode);
+  }
+
+  isData(path: string): boolean {
+    return this.dataFolder !== undefined && isWithin(path, this.dataFolder);
+  }
+
+  isMountPoint(path: string): boolean {
+    return path === this.dataFolder || this.layers.mountOf(path)?.at === path;
+  }
+
+  diskOf(path: string): SimDisk {
+    return this.isData(path) ? this.machine.disk : this.otherDisk;
+  }
+
+  find(path: string): Inode | undefined {
+    const content = this.diskOf(path).find(path);
+    const inode = content === undefined ? this.findOriginal(path) : this.stored.get(content);
+    if (inode !== undefined) inode.lastPath = path;
+    return inode;
+  }
+
+  list(folder: string): string[] {
+    const stored = this.diskOf(folder)
+      .list()
+      .filter((path) => dirname(path) === folder);
+    const originals = this.layers.list(folder).filter((name) => this.findOriginal(childOf(folder, name)));
+    return [...stored.map((path) => basename(path)), ...originals].sort();
+  }
+
+  /** One of the inode's names, or undefined if it has been removed. */
+  pathOf({ lastPath, content }: Inode): string | undefined {
+    if (content === undefined) return lastPath;
+    const disk = this.diskOf(lastPath);
+    return disk.find(lastPath) === content ? lastPath : disk.linksTo(content)?.[0];
+  }
+
+  linkCount(inode: Inode): number {
+    if (this.pathOf(inode) === undefined) return 0;
+    // Programs take 1 for a folder to mean that its subfolders are not counted, as on btrfs.
+    return (inode.content && this.diskOf(inode.lastPath).linksTo(inode.content)?.length) ?? 1;
+  }
+
+  /** @throws Errno if a mount or a fault has made the path read-only */
+  requireWritable(path: string): void {
+    const hasFault = this.diskOf(path)
+      .faults()
+      .some(({ kind }) => kind === 'disk-read-only');
+    if (hasFault || this.isMountedReadOnly(path)) throw new Errno('EROFS');
+  }
+
+  create(path: string, entry: Entry): Inode {
+    const inode = new Inode(++this.lastNumber, path, entry);
+    inode.touch(this.now());
+    inode.accessed = inode.modified;
+    this.changeNames({ call: 'create', file: path }, () => this.store(inode));
+    return inode;
+  }
+
+  link(from: string, to: string): void {
+    this.prepareMove(from, to);
+    this.changeNames({ call: 'link', file: to }, (disk) => disk.link(from, to));
+  }
+
+  rename(from: string, to: string): void {
+    this.prepareMove(from, to);
+    this.storeAll(to);
+    const isTree = isFolder(this.find(from) as Inode);
+    this.changeNames({ call: 'rename', operation: 'rename', file: to }, (disk) => {
+      disk.rename(from, to, isTree);
+      // Open files learn their new names.
+      for (const path of isTree ? disk.list() : [to]) this.find(path);
+    });
+    this.find(dirname(from))?.touch(this.now());
+  }
+
+  remove(path: string): void {
+    this.storeAll(path);
+    this.changeNames({ call: 'remove', operation: 'remove', file: path }, (disk) => disk.remove(path));
+  }
+
+  /** Moves an inode of a layer to a disk, where it can be changed. */
+  store(inode: Inode): void {
+    if (inode.content !== undefined) return;
+    const path = inode.lastPath;
+    const disk = this.diskOf(path);
+    disk.write(path, 0, readEntry(inode.original));
+    disk.settle(path);
+    inode.content = disk.find(path) as FileContent;
+    this.stored.set(inode.content, inode);
+    if (this.originals.has(path)) this.originals.set(path, undefined);
+  }
+
+  /**
+   * Makes a change, unless the program is to crash at it.
+   *
+   * @throws StoppedCall at a crash point
+   */
+  change(call: FileCall, after: () => void, midway: () => void = () => {}): void {
+    if (this.isData(call.file)) passCrashPoint(this.machine, call, { after, midway });
+    after();
+  }
+
+  private changeNames(call: FileCall, change: (disk: SimDisk) => void): void {
+    this.requireWritable(call.file);
+    this.change(call, () => change(this.diskOf(call.file)));
+    this.otherDisk.settleDirectory();
+    this.find(dirname(call.file))?.touch(this.now());
+  }
+
+  private prepareMove(from: string, to: string): void {
+    if (this.isData(from) !== this.isData(to)) throw new Errno('EXDEV');
+    this.requireWritable(from);
+    this.storeAll(from);
+  }
+
+  private isMountedReadOnly(path: string): boolean {
+    const mount = this.layers.mountOf(path);
+    // The data folder is a volume of its own, even inside a read-only mount.
+    return mount?.isReadOnly === true && (this.isData(mount.at) || !this.isData(path));
+  }
+
+  private findOriginal(path: string): Inode | undefined {
+    const entry = this.originals.has(path) ? undefined : this.layers.find(path);
+    if (entry !== undefined) this.originals.set(path, new Inode(++this.lastNumber, path, entry));
+    return this.originals.get(path);
+  }
+
+  private storeAll(path: string): void {
+    const inode = this.findOriginal(path);
+    if (inode === undefined || this.isMountedReadOnly(path)) return;
+    this.store(inode);
+    if (isFolder(inode)) this.storeChildren(path);
+  }
+
+  private storeChildren(folder: string): void {
+    for (const name of this.layers.list(folder)) this.storeAll(childOf(folder, name));
+  }
+}

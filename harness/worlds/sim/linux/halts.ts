@@ -1,0 +1,60 @@
+/** The reasons for which a Linux program ends a run. None of them is a verdict on the program. */
+import { getSystemErrorName } from 'node:util';
+import type { NodeId } from '../../../core/model/types.ts';
+import { HarnessError, SimulationRefusal } from '../../../core/util/errors.ts';
+import { hex } from './abi.ts';
+import type { haltReasons } from './link/protocol.ts';
+import { callNames } from './x86-64.ts';
+
+export const useContainers = 'Run the test on containers, with `-w docker`.';
+
+type Reason = (typeof haltReasons)[number] | 'killed' | 'shared-memory';
+
+export class Halt {
+  readonly reason: Reason;
+  readonly call: number;
+  readonly detail: number;
+
+  constructor(reason: Reason, call = -1, detail = 0) {
+    this.reason = reason;
+    this.call = call;
+    this.detail = detail;
+  }
+}
+
+export function explainHalt(node: NodeId, { reason, call, detail }: Halt): HarnessError {
+  const name = `\`${callNames.get(call)}\``;
+  const broken = (message: string, hint: string): HarnessError => new HarnessError({ code: 'broken', message, hint });
+  const concurrent = (evidence: string): HarnessError =>
+    new SimulationRefusal(
+      `${node} needs concurrent processes, which cannot be simulated: ${evidence}.`,
+      `${useContainers} Or let the server use threads.`,
+    );
+  switch (reason) {
+    case 'shared-socket':
+      return concurrent(`one process called ${name} on the network socket of another`);
+    case 'shared-memory':
+      return concurrent(`it called ${name}, with which processes share their state`);
+    case 'spins':
+      return broken(
+        `A thread of ${node} spins without a system call, so simulated time cannot pass. Its last call was ${name}.`,
+        `The simulator waits for at most 10 s of CPU time. ${useContainers}`,
+      );
+    case 'fault':
+      return broken(
+        `The simulator failed in ${name} of ${node} (at ${hex(detail)}), perhaps because of an invalid pointer.`,
+        useContainers,
+      );
+    case 'killed':
+      return broken(
+        `The real process of ${node} was killed from outside the simulation.`,
+        'Check that this machine has enough free memory.',
+      );
+    case 'boot-failed':
+    case 'exhausted':
+      return broken(
+        `This machine refused memory, a process or a file for ${node} (${getSystemErrorName(-detail)}).`,
+        'Check its limits, and that the mounted files can be read.',
+      );
+  }
+}

@@ -1,0 +1,24 @@
+// The simulator's side of a kernel. This code runs in Node.js, with the C library.
+#pragma once
+#include "../mailbox.h"
+#include <stdbool.h>
+#include <sys/types.h>
+
+typedef struct {
+  Mailbox *mailbox; // null once the kernel is stopped
+  pid_t pid;        // of its first process, and of the group of all
+  int core;         // the one that its first process is bound to, or -1
+} Kernel;
+
+// process.c
+// Returns 0 or an error number.
+int launch_kernel(Kernel *kernel, const char *path);
+// Both return false if a process of the kernel was killed.
+bool await_turn(Kernel *kernel);
+bool reap_processes(Kernel *kernel);
+void pass_turn(Kernel *kernel);
+void stop_kernel(Kernel *kernel);
+
+// cores.c
+void share_core(Kernel *kernel);
+void leave_core(void);

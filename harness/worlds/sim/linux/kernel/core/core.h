@@ -1,0 +1,164 @@
+// What every part of the kernel uses. There is no C library: its headers only supply types and constants.
+//
+// All variables and the heap are shared by the real processes of one machine, of which one runs at a time. So nothing
+// needs a lock, and state changes only when a thread blocks or asks the simulator.
+#pragma once
+#include "../x86-64/arch.h"
+#include "protocol.h"
+#include <errno.h>
+#include <limits.h>
+#include <sys/time.h>
+#include <time.h>
+
+#define MIN(a, b) ((a) < (b) ? (a) : (b))
+#define MAX(a, b) ((a) > (b) ? (a) : (b))
+#define COUNT_OF(array) (sizeof(array) / sizeof *(array))
+#define ROUND_UP(value, unit) (((value) + (unit) - 1) / (unit) * (unit))
+
+// Removes an item from the singly linked list that contains it.
+#define UNLINK(head, item, next)                                                                                       \
+  do {                                                                                                                 \
+    __typeof__(item) *link = &(head);                                                                                  \
+    while (*link != (item)) link = &(*link)->next;                                                                     \
+    *link = (item)->next;                                                                                              \
+  } while (0)
+
+// dispatch.c
+
+typedef struct {
+  long number;
+  void (*handler)(void);
+} Syscall;
+
+// Defines a system call of the program. It returns a result, or an error as a negative number.
+#define SYSCALL(name, ...)                                                                                             \
+  static long sys_##name(__VA_ARGS__);                                                                                 \
+  static const Syscall entry_##name                                                                                    \
+      __attribute__((used, section("syscalls"))) = {SYS_##name, (void (*)(void))sys_##name};                           \
+  static long sys_##name(__VA_ARGS__)
+
+// Returned by an interrupted call that SA_RESTART repeats. The program sees EINTR otherwise.
+#define ERESTARTSYS 512
+
+extern unsigned long call_count;
+void register_syscalls(void);
+
+// library.c
+
+void *memcpy(void *to, const void *from, size_t size);
+void *memset(void *to, int byte, size_t size);
+int memcmp(const void *one, const void *other, size_t size);
+size_t strlen(const char *text);
+uint64_t mix_bits(uint64_t value);
+void seed_random(uint64_t seed);
+uint32_t random_below(uint32_t limit);
+
+// heap.c
+
+// A queue of bytes.
+typedef struct {
+  uint8_t *bytes;
+  size_t start, size, capacity;
+} Buffer;
+
+void create_heap(void);
+// Returns zeroed memory. Halts the machine if there is none.
+void *allocate(size_t size) __attribute__((returns_nonnull));
+void deallocate(void *block, size_t size);
+// Adds `size` bytes, and returns them for the caller to fill.
+void *buffer_extend(Buffer *buffer, size_t size);
+void *buffer_front(const Buffer *buffer);
+void buffer_drop(Buffer *buffer, size_t size);
+void buffer_free(Buffer *buffer);
+
+// link.c
+
+typedef struct {
+  long values[6];
+} Values;
+
+// The most data that one record carries.
+#define MAX_CHUNK ((size_t)1 << 20)
+
+#define VALUES(...) ((Values){{__VA_ARGS__}})
+#define NOTIFY(type, ...) add_notice(type, VALUES(__VA_ARGS__), 0)
+
+void open_mailbox(void);
+// The caller fills the record's `size` bytes.
+Record *add_notice(Notice type, Values values, size_t size);
+// Takes back the last notice.
+void cancel_notice(const Record *notice);
+// Sends the notices, and obeys commands until one ends the wait. That one is valid until the next call.
+const Record *ask_simulator(void);
+void flush_if_large(void);
+// Reports a part of the current call that is not simulated, and returns `-error`.
+long missing(const char *what, long value, int error);
+// Ends the run.
+_Noreturn void halt(HaltReason reason, long detail);
+
+// commands.c
+
+typedef struct {
+  uint32_t ip;
+  long epoch;
+  // Per million system calls.
+  uint32_t switch_rate, stall_rate;
+} Settings;
+
+extern Settings settings;
+void obey(const Record *command);
+
+// forward.c
+
+// Lets the simulator perform a system call.
+long forward(long number, Values arguments);
+long forward_current_call(void);
+// The result in a reply, which may be one to wait for.
+long await_result(const Record *reply);
+
+// clocks.c
+
+#define MICROSECOND 1000L
+#define MILLISECOND 1000000L
+#define SECOND 1000000000L
+
+// A deadline on the wall clock moves when that clock jumps.
+typedef struct {
+  long time;
+  bool is_wall;
+} Deadline;
+
+#define NEVER ((Deadline){LONG_MAX, false})
+
+// The monotonic clock in nanoseconds, which may be slightly ahead of the simulator's.
+extern long now, simulator_now;
+void set_clocks(long monotonic, long wall);
+bool is_wall_clock(clockid_t clock);
+bool is_valid_time(const struct timespec *time);
+long from_timespec(struct timespec time);
+long from_timeval(struct timeval time);
+struct timespec to_timespec(long time);
+struct timeval to_timeval(long time);
+Deadline after(long duration);
+// A null pointer and a negative number mean no deadline.
+Deadline after_timespec(const struct timespec *duration);
+Deadline after_milliseconds(int duration);
+long due_time(Deadline deadline);
+long time_left(Deadline deadline);
+
+// timers.c
+
+typedef struct Timer {
+  Deadline deadline;
+  long interval;
+  bool is_armed;
+  void (*fire)(void *owner, long expirations);
+  void *owner;
+  struct Timer *next;
+} Timer;
+
+void arm_timer(Timer *timer, Deadline deadline, long interval);
+void disarm_timer(Timer *timer);
+long timer_left(const Timer *timer);
+// Fires the timers that are due, and returns the time of the next one.
+long fire_timers(void);

@@ -1,0 +1,76 @@
+// The kernel's end of the mailbox. Notices are collected, because each change of turn costs two context switches.
+#include "../mailbox.h"
+#include "../processes/processes.h"
+#include <linux/futex.h>
+#include <sys/mman.h>
+
+// Also how much a socket can send before it learns that its buffer is full.
+#define FLUSH_SIZE (64 << 10)
+
+static Mailbox *mailbox;
+
+static size_t record_size(size_t data_size) {
+  return sizeof(Record) + ROUND_UP(data_size, 8);
+}
+
+static void pass_turn(void) {
+  __atomic_store_n(&mailbox->turn, SIMULATORS_TURN, __ATOMIC_RELEASE);
+  HOST(futex, &mailbox->turn, FUTEX_WAKE, 1);
+  while (__atomic_load_n(&mailbox->turn, __ATOMIC_ACQUIRE) == SIMULATORS_TURN) {
+    HOST(futex, &mailbox->turn, FUTEX_WAIT, SIMULATORS_TURN);
+  }
+  mailbox->notice_size = 0;
+}
+
+void open_mailbox(void) {
+  int protection = PROT_READ | PROT_WRITE;
+  long address = HOST(mmap, KERNEL_MAILBOX, sizeof(Mailbox), protection, MAP_SHARED | MAP_FIXED, MAILBOX_DESCRIPTOR);
+  if (address < 0) HOST(exit_group, 1);
+  mailbox = (Mailbox *)address;
+}
+
+Record *add_notice(Notice type, Values values, size_t size) {
+  if (mailbox->notice_size + record_size(size) > sizeof mailbox->notices) {
+    mailbox->notice_size = 0;
+    halt(HALT_EXHAUSTED, ENOBUFS);
+  }
+  Record *notice = (Record *)(mailbox->notices + mailbox->notice_size);
+  mailbox->notice_size += record_size(size);
+  notice->type = type;
+  notice->size = size;
+  memcpy(notice->values, &values, sizeof values);
+  return notice;
+}
+
+void cancel_notice(const Record *notice) {
+  mailbox->notice_size -= record_size(notice->size);
+}
+
+const Record *ask_simulator(void) {
+  for (;;) {
+    pass_turn();
+    for (size_t offset = 0; offset < mailbox->command_size;) {
+      const Record *command = (Record *)(mailbox->commands + offset);
+      if (command->type >= COMMAND_RUN) return command;
+      obey(command);
+      offset += record_size(command->size);
+    }
+  }
+}
+
+void flush_if_large(void) {
+  if (mailbox->notice_size < FLUSH_SIZE) return;
+  NOTIFY(NOTICE_FLUSH, 0);
+  ask_simulator();
+}
+
+long missing(const char *what, long value, int error) {
+  Record *notice = add_notice(NOTICE_MISSING, VALUES(current->call, value), strlen(what));
+  memcpy(notice->bytes, what, notice->size);
+  return -error;
+}
+
+void halt(HaltReason reason, long detail) {
+  NOTIFY(NOTICE_HALT, reason, current == NULL ? -1 : current->call, detail);
+  for (;;) pass_turn();
+}

@@ -1,0 +1,41 @@
+// The standard streams. As in a container, the input is empty and the outputs look like pipes.
+#include "files.h"
+
+typedef struct {
+  File file;
+  int stream; // 0 discards the output
+} Console;
+
+static long read_nothing(File *file, Transfer *transfer) {
+  (void)file;
+  (void)transfer;
+  return 0;
+}
+
+static long print(File *file, Transfer *transfer) {
+  int stream = ((Console *)file)->stream;
+  if (stream == 0) return transfer->left;
+  while (transfer->left > 0) {
+    size_t size = MIN(transfer->left, MAX_CHUNK);
+    if (!take_into_notice(transfer, NOTICE_PRINT, VALUES(stream), size)) return done_or(transfer, -EFAULT);
+    flush_if_large();
+  }
+  return transfer->done;
+}
+
+static unsigned poll_output(File *file) {
+  (void)file;
+  return WRITABLE;
+}
+
+static const FileType input_type = {.size = sizeof(Console), .mode = S_IFCHR, .read = read_nothing, .write = print};
+static const FileType output_type = {.size = sizeof(Console), .mode = S_IFIFO, .write = print, .poll = poll_output};
+
+void open_console(Process *process, bool prints) {
+  install_at(process, 0, create_file(&input_type, O_RDWR), 0);
+  for (int descriptor = 1; descriptor <= 2; descriptor++) {
+    Console *console = create_file(&output_type, O_WRONLY);
+    console->stream = prints ? descriptor : 0;
+    install_at(process, descriptor, &console->file, 0);
+  }
+}

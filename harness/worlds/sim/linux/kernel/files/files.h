@@ -1,0 +1,110 @@
+// Descriptors, and what they refer to. None of them exists in the host's kernel.
+#pragma once
+#include "../processes/processes.h"
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/uio.h>
+
+// `calls/limits.ts` reports the same number.
+#define MAX_DESCRIPTORS 65536
+#define OWN_POSITION (-1L)
+#define READABLE (POLLIN | POLLRDNORM)
+#define WRITABLE (POLLOUT | POLLWRNORM)
+#define ANY_EVENT (~0U)
+
+typedef struct Watch Watch;
+typedef struct Address Address;
+
+// A read or write in progress.
+typedef struct {
+  const struct iovec *parts;
+  size_t part_offset;
+  size_t done, left;
+  long offset;      // in a file, or OWN_POSITION
+  int flags;        // MSG_*
+  Address *address; // a datagram's destination, or receives its source
+  bool is_truncated;
+} Transfer;
+
+// Any function may be null.
+typedef struct {
+  size_t size; // of the structure that begins with the `File`
+  mode_t mode;
+  long (*read)(File *file, Transfer *transfer);
+  long (*write)(File *file, Transfer *transfer);
+  unsigned (*poll)(File *file);
+  size_t (*unread)(File *file);
+  void (*release)(File *file);
+} FileType;
+
+// An open file description.
+struct File {
+  const FileType *type;
+  int references;
+  int flags;  // O_*
+  int handle; // the simulator's number for a file of the file system, or 0
+  Watch *watches;
+};
+
+struct Descriptor {
+  File *file;
+  bool closes_on_exec;
+};
+
+// descriptors.c
+// The file has one reference, which `install` takes over.
+void *create_file(const FileType *type, int flags) __attribute__((returns_nonnull));
+void release_file(File *file);
+long install(File *file, int flags);
+long install_pair(File *first, File *second, int flags, int descriptors[2]);
+void install_at(Process *process, int descriptor, File *file, int flags);
+long duplicate(int descriptor, int lowest, int flags);
+File *find_file(int descriptor);
+// Like `find_file`, but keeps the file until the call returns, even if another thread closes it.
+File *use_file(int descriptor);
+void release_used_files(Thread *thread);
+// The handle of a stored file, the negative mode of any other, or 0 if the descriptor is not open.
+int handle_of(int descriptor);
+void inherit_descriptors(Process *child);
+void close_on_exec(void);
+void close_all_descriptors(void);
+
+// transfer.c
+long begin_transfer(Transfer *transfer, const struct iovec *parts, size_t count);
+// These copy the next `size` bytes from or to the program, and return false at an invalid address.
+bool take_bytes(Transfer *transfer, void *to, size_t size);
+bool give_bytes(Transfer *transfer, const void *from, size_t size);
+bool take_into_buffer(Transfer *transfer, Buffer *buffer, size_t size);
+bool take_into_notice(Transfer *transfer, Notice type, Values values, size_t size);
+// Gives as much as there is. With MSG_PEEK, it stays in the buffer.
+bool give_from_buffer(Transfer *transfer, Buffer *buffer);
+// A transfer that has moved any bytes succeeds.
+long done_or(const Transfer *transfer, long error);
+long broken_pipe(const Transfer *transfer);
+long read_file(File *file, Transfer *transfer);
+long write_file(File *file, Transfer *transfer);
+
+// poll.c
+unsigned poll_file(File *file);
+// Wakes all that wait for the file. `events` are those that may have become ready.
+void announce(File *file, unsigned events);
+// Waits for the next announcement, unless the file or the MSG_* flags forbid that. Returns 0 or the call's error.
+long await_file(File *file, int flags, Deadline deadline);
+
+// epoll.c
+void notify_watches(File *file, unsigned events);
+void remove_watches(File *file);
+
+// stored.c
+long install_stored_file(int handle, int flags);
+
+// console.c
+void open_console(Process *process, bool prints);
+
+// pipe.c
+long control_pipe(File *file, int command, long size);
+
+// signalfd.c
+void announce_blocked_signal(void);

@@ -1,0 +1,55 @@
+// The forms of read and write.
+#include "files.h"
+
+typedef long (*Direction)(File *file, Transfer *transfer);
+
+static long move(Direction direction, int descriptor, const struct iovec *parts, size_t count, long offset) {
+  Transfer transfer;
+  long error = begin_transfer(&transfer, parts, count);
+  transfer.offset = offset;
+  return error < 0 ? error : direction(use_file(descriptor), &transfer);
+}
+
+SYSCALL(readv, int descriptor, const struct iovec *parts, unsigned count) {
+  return move(read_file, descriptor, parts, count, OWN_POSITION);
+}
+
+SYSCALL(writev, int descriptor, const struct iovec *parts, unsigned count) {
+  return move(write_file, descriptor, parts, count, OWN_POSITION);
+}
+
+SYSCALL(preadv, int descriptor, const struct iovec *parts, unsigned count, long offset) {
+  return offset < 0 ? -EINVAL : move(read_file, descriptor, parts, count, offset);
+}
+
+SYSCALL(pwritev, int descriptor, const struct iovec *parts, unsigned count, long offset) {
+  return offset < 0 ? -EINVAL : move(write_file, descriptor, parts, count, offset);
+}
+
+SYSCALL(preadv2, int descriptor, const struct iovec *parts, unsigned count, long offset, long high, int flags) {
+  (void)high;
+  if (flags != 0) return missing("flags", flags, EOPNOTSUPP);
+  return offset < OWN_POSITION ? -EINVAL : move(read_file, descriptor, parts, count, offset);
+}
+
+SYSCALL(pwritev2, int descriptor, const struct iovec *parts, unsigned count, long offset, long high, int flags) {
+  (void)high;
+  if (flags != 0) return missing("flags", flags, EOPNOTSUPP);
+  return offset < OWN_POSITION ? -EINVAL : move(write_file, descriptor, parts, count, offset);
+}
+
+SYSCALL(read, int descriptor, void *bytes, size_t size) {
+  return sys_readv(descriptor, &(struct iovec){bytes, size}, 1);
+}
+
+SYSCALL(write, int descriptor, void *bytes, size_t size) {
+  return sys_writev(descriptor, &(struct iovec){bytes, size}, 1);
+}
+
+SYSCALL(pread64, int descriptor, void *bytes, size_t size, long offset) {
+  return sys_preadv(descriptor, &(struct iovec){bytes, size}, 1, offset);
+}
+
+SYSCALL(pwrite64, int descriptor, void *bytes, size_t size, long offset) {
+  return sys_pwritev(descriptor, &(struct iovec){bytes, size}, 1, offset);
+}

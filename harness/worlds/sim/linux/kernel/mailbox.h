@@ -1,0 +1,15 @@
+// The memory that the simulator shares with one kernel. They take turns, so only one of them runs at a time.
+#pragma once
+#include <stdint.h>
+
+// The descriptor under which the kernel inherits the mailbox.
+#define MAILBOX_DESCRIPTOR 0
+
+enum { KERNELS_TURN, SIMULATORS_TURN };
+
+typedef struct {
+  uint32_t turn; // a futex
+  uint64_t command_size, notice_size;
+  uint8_t commands[256 << 20];
+  uint8_t notices[8 << 20];
+} Mailbox;

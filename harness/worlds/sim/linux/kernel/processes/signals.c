@@ -1,0 +1,127 @@
+// Sends and delivers signals. A thread takes its signals when it leaves the kernel.
+#include "../files/files.h"
+
+#define UNBLOCKABLE (SIGNAL_BIT(SIGKILL) | SIGNAL_BIT(SIGSTOP))
+// Without a terminal, the signals of job control do nothing either.
+#define IGNORED_BY_DEFAULT                                                                                             \
+  (SIGNAL_BIT(SIGCHLD) | SIGNAL_BIT(SIGURG) | SIGNAL_BIT(SIGWINCH) | SIGNAL_BIT(SIGCONT) | SIGNAL_BIT(SIGTSTP) |       \
+   SIGNAL_BIT(SIGTTIN) | SIGNAL_BIT(SIGTTOU))
+
+bool is_ignored(const Process *process, int number) {
+  unsigned long handler = process->actions[number].handler;
+  if (handler == (unsigned long)SIG_DFL) return IGNORED_BY_DEFAULT & SIGNAL_BIT(number);
+  return handler == (unsigned long)SIG_IGN;
+}
+
+static void add_pending(PendingSignals *pending, Signal signal) {
+  if (!(pending->set & SIGNAL_BIT(signal.number))) pending->details[signal.number] = signal;
+  pending->set |= SIGNAL_BIT(signal.number);
+}
+
+static bool accepts(const Thread *thread, int number) {
+  return (~thread->mask | thread->awaited_signals) & SIGNAL_BIT(number);
+}
+
+// `receiver` is null if the signal is blocked. It is then kept even if it is ignored, since that may change.
+static void post(PendingSignals *pending, Thread *receiver, Signal signal) {
+  if (receiver == NULL) {
+    add_pending(pending, signal);
+    announce_blocked_signal();
+  } else if (!is_ignored(receiver->process, signal.number) || (receiver->mask & SIGNAL_BIT(signal.number))) {
+    add_pending(pending, signal);
+    if (receiver->state == INTERRUPTIBLE) wake(receiver, -EINTR);
+  }
+}
+
+void signal_thread(Thread *thread, Signal signal) {
+  post(&thread->pending, accepts(thread, signal.number) ? thread : NULL, signal);
+}
+
+void signal_process(Process *process, Signal signal) {
+  Thread *thread = threads;
+  while (thread != NULL && !(thread->process == process && accepts(thread, signal.number))) thread = thread->next;
+  // The chosen thread gets the signal as its own. Otherwise another could take it, and this one would see only EINTR.
+  post(thread != NULL && thread->state == INTERRUPTIBLE ? &thread->pending : &process->pending, thread, signal);
+}
+
+void signal_from_outside(int process_id, int number) {
+  Process *process = find_process(process_id);
+  if (process != NULL) signal_process(process, (Signal){.number = number, .code = SI_USER});
+}
+
+uint64_t pending_signals(void) {
+  return current->pending.set | current->process->pending.set;
+}
+
+Signal take_signal(uint64_t set) {
+  PendingSignals *pending = current->pending.set & set ? &current->pending : &current->process->pending;
+  if (!(pending->set & set)) return (Signal){0};
+  int number = __builtin_ctzl(pending->set & set) + 1;
+  pending->set &= ~SIGNAL_BIT(number);
+  return pending->details[number];
+}
+
+siginfo_t describe_signal(Signal signal) {
+  siginfo_t info;
+  memset(&info, 0, sizeof info);
+  info.si_signo = signal.number;
+  info.si_code = signal.code;
+  info.si_pid = signal.sender;
+  info.si_status = signal.status;
+  return info;
+}
+
+void set_signal_mask(uint64_t mask) {
+  current->mask = mask & ~UNBLOCKABLE;
+}
+
+void mask_during_call(const uint64_t *mask) {
+  if (mask == NULL) return;
+  current->saved_mask = current->mask;
+  current->has_saved_mask = true;
+  set_signal_mask(*mask);
+}
+
+static uint64_t take_lasting_mask(void) {
+  uint64_t mask = current->has_saved_mask ? current->saved_mask : current->mask;
+  current->has_saved_mask = false;
+  return mask;
+}
+
+stack_t describe_signal_stack(void) {
+  stack_t stack = current->signal_stack;
+  bool is_in_use = stack_of(&current->context) - (unsigned long)stack.ss_sp < stack.ss_size;
+  stack.ss_flags = is_in_use ? SS_ONSTACK : 0;
+  if (stack.ss_size == 0) stack.ss_flags = SS_DISABLE;
+  return stack;
+}
+
+static void deliver(const siginfo_t *info) {
+  int number = info->si_signo;
+  SignalAction *action = &current->process->actions[number];
+  if (action->handler == (unsigned long)SIG_DFL) end_process(number);
+  if (!enter_handler(action, info, take_lasting_mask())) end_process(SIGSEGV);
+  set_signal_mask(current->mask | action->mask | (action->flags & SA_NODEFER ? 0 : SIGNAL_BIT(number)));
+  if (action->flags & SA_RESETHAND) action->handler = (unsigned long)SIG_DFL;
+}
+
+void deliver_signals(bool may_restart) {
+  while (pending_signals() & ~current->mask) {
+    Signal signal = take_signal(~current->mask);
+    if (is_ignored(current->process, signal.number)) continue;
+    bool restarts = may_restart && (current->process->actions[signal.number].flags & SA_RESTART);
+    if (restarts) repeat_call(&current->context, current->call);
+    may_restart = false;
+    siginfo_t info = describe_signal(signal);
+    deliver(&info);
+  }
+  // No handler runs, so the program must not notice the interruption.
+  if (may_restart) repeat_call(&current->context, current->call);
+  current->mask = take_lasting_mask();
+}
+
+void deliver_fault(const siginfo_t *info) {
+  int number = info->si_signo;
+  if (is_ignored(current->process, number) || (current->mask & SIGNAL_BIT(number))) end_process(number);
+  deliver(info);
+}

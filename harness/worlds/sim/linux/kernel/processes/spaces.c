@@ -1,0 +1,75 @@
+// Switches between threads. Each address space is a real process, which sleeps unless one of its threads is current.
+// Kernel stacks are shared memory, so a real process sleeps, forks and exits on the stack that the host gave it.
+#include "processes.h"
+#include <linux/futex.h>
+#include <sched.h>
+#include <sys/prctl.h>
+
+// It lasts as long as the machine, because the simulator reaches mapped files through its descriptors.
+Space *first_space;
+static Space *running;
+static long simulator_id;
+
+void create_first_space(void) {
+  first_space = allocate(sizeof(Space));
+  first_space->exists = true;
+  simulator_id = HOST(getppid, 0);
+  start_spin_timer();
+}
+
+Space *copy_space(void) {
+  Space *space = allocate(sizeof(Space));
+  space->layout = running->layout;
+  return space;
+}
+
+void switch_to(Thread *thread) {
+  Context *previous = &current->context;
+  save_context(previous);
+  current = thread;
+  if (thread->process->space == running) {
+    load_context(&thread->context);
+    switch_stack(&previous->stack_pointer, thread->context.stack_pointer);
+  } else {
+    switch_stack(&previous->stack_pointer, running->own_stack);
+  }
+}
+
+// Returns true in the new process. It is a child of the simulator, and ends with it.
+static bool fork_real_process(void) {
+  long id = HOST(clone, CLONE_PARENT | CLONE_FILES | SIGCHLD);
+  if (id < 0) halt(HALT_EXHAUSTED, -id);
+  if (id > 0) return false;
+  HOST(prctl, PR_SET_PDEATHSIG, SIGKILL);
+  if (HOST(getppid, 0) != simulator_id) HOST(exit_group, 1);
+  start_spin_timer();
+  return true;
+}
+
+// Lets `next` run. Returns the space of this real process when it has the turn.
+static Space *hand_over(Space *own, Space *next) {
+  // Once the other process runs, this one must not touch the kernel's state.
+  bool is_unused = own->users == 0 && own != first_space;
+  own->has_turn = false;
+  if (is_unused) deallocate(own, sizeof *own);
+
+  if (next->exists) {
+    __atomic_store_n(&next->has_turn, true, __ATOMIC_RELEASE);
+    HOST(futex, &next->has_turn, FUTEX_WAKE, 1);
+  } else {
+    next->exists = true;
+    if (fork_real_process()) return next;
+  }
+  if (is_unused) HOST(exit_group, 0);
+  while (!__atomic_load_n(&own->has_turn, __ATOMIC_ACQUIRE)) HOST(futex, &own->has_turn, FUTEX_WAIT, false);
+  return own;
+}
+
+void run_space(Space *space) {
+  for (;;) {
+    running = space;
+    load_context(&current->context);
+    switch_stack(&space->own_stack, current->context.stack_pointer);
+    space = hand_over(space, current->process->space);
+  }
+}

@@ -1,0 +1,145 @@
+// Which socket has which address.
+#include "sockets.h"
+
+// Above the range from which the simulator takes the ports of outgoing connections.
+#define FIRST_FREE_PORT 61000
+#define FREE_PORT_COUNT 4535
+
+static Socket *bound;
+
+// Whether a bound socket gets the traffic for an address.
+static bool covers(const Socket *socket, const Address *address) {
+  const Address *own = &socket->local;
+  if (socket->family == AF_UNIX) {
+    if (own->inode != 0 || address->inode != 0) return own->inode == address->inode;
+    return own->name_size == address->name_size && memcmp(own->name, address->name, own->name_size) == 0;
+  }
+  if (own->port != address->port) return false;
+  if (own->is_ipv6 == address->is_ipv6) return own->ip == INADDR_ANY || own->ip == address->ip;
+  return own->is_ipv6 && own->ip == INADDR_ANY && !option_of(socket, IPPROTO_IPV6, IPV6_V6ONLY);
+}
+
+static bool have_same_protocol(const Socket *one, const Socket *other) {
+  return one->type == other->type && (one->family == other->family || (is_internet(one) && is_internet(other)));
+}
+
+static bool both_have(const Socket *one, const Socket *other, int option) {
+  return option_of(one, SOL_SOCKET, option) && option_of(other, SOL_SOCKET, option);
+}
+
+static bool may_share(const Socket *socket, const Socket *other) {
+  if (!is_internet(socket)) return false;
+  return both_have(socket, other, SO_REUSEPORT) ||
+         (both_have(socket, other, SO_REUSEADDR) && other->state != LISTENING);
+}
+
+static bool is_taken(const Socket *socket, bool allows_sharing) {
+  for (const Socket *other = bound; other != NULL; other = other->next_bound) {
+    if (other == socket || !have_same_protocol(socket, other)) continue;
+    bool overlaps = covers(other, &socket->local) || covers(socket, &other->local);
+    if (overlaps && !(allows_sharing && may_share(socket, other))) return true;
+  }
+  return false;
+}
+
+static long choose_port(Socket *socket) {
+  static unsigned chosen;
+  for (int tries = 0; tries < FREE_PORT_COUNT; tries++) {
+    socket->local.port = FIRST_FREE_PORT + chosen++ % FREE_PORT_COUNT;
+    if (!is_taken(socket, false)) return 0;
+  }
+  return missing("more free ports than", FREE_PORT_COUNT, EADDRINUSE);
+}
+
+// A Unix socket that is bound to no name gets an abstract one of five digits.
+static void choose_name(Address *address) {
+  static unsigned chosen;
+  address->name_size = 6;
+  for (int i = 1; i < address->name_size; i++) address->name[i] = "0123456789abcdef"[chosen >> 4 * (i - 1) & 15];
+  chosen++;
+}
+
+static long create_socket_file(Address *address) {
+  long error = forward(SYS_mknodat, VALUES(AT_FDCWD, (long)address->name, S_IFSOCK | 0777));
+  if (error < 0) return error == -EEXIST ? -EADDRINUSE : error;
+  struct stat status = {0};
+  error = forward(SYS_newfstatat, VALUES(AT_FDCWD, (long)address->name, (long)&status));
+  address->inode = status.st_ino;
+  return error;
+}
+
+static long claim_local_address(Socket *socket) {
+  Address *address = &socket->local;
+  if (address->name[0] != '\0') return create_socket_file(address);
+  if (socket->family == AF_UNIX && address->name_size == 0) choose_name(address);
+  if (address->ip != INADDR_ANY && address->ip != settings.ip && !is_loopback(address)) return -EADDRNOTAVAIL;
+  if (socket->family != AF_UNIX && address->port == 0) return choose_port(socket);
+  return is_taken(socket, true) ? -EADDRINUSE : 0;
+}
+
+static long bind_to(Socket *socket, Address address) {
+  Address previous = socket->local;
+  socket->local = address;
+  long error = claim_local_address(socket);
+  if (error < 0) {
+    socket->local = previous;
+    return error;
+  }
+  socket->is_bound = true;
+  socket->next_bound = bound;
+  bound = socket;
+  if (socket->type == SOCK_DGRAM && socket->family != AF_UNIX) {
+    attach_to_network(socket);
+    if (is_reachable_from_outside(socket)) NOTIFY(NOTICE_BIND, socket->id, socket->local.ip, socket->local.port);
+  }
+  return 0;
+}
+
+long bind_if_needed(Socket *socket) {
+  return socket->is_bound || socket->family == AF_UNIX ? 0 : bind_to(socket, socket->local);
+}
+
+void unbind(Socket *socket) {
+  if (socket->is_bound) UNLINK(bound, socket, next_bound);
+  socket->is_bound = false;
+}
+
+bool is_reachable_from_outside(const Socket *socket) {
+  return is_internet(socket) && covers(socket, &(Address){.ip = settings.ip, .port = socket->local.port});
+}
+
+Socket *find_receiver(const Socket *sender, const Address *address) {
+  for (Socket *socket = bound; socket != NULL; socket = socket->next_bound) {
+    bool receives = socket->type == SOCK_DGRAM || socket->state == LISTENING;
+    if (receives && have_same_protocol(sender, socket) && covers(socket, address)) return socket;
+  }
+  return NULL;
+}
+
+SYSCALL(bind, int descriptor, const void *given, socklen_t size) {
+  Socket *socket;
+  Address address;
+  long error = use_socket(descriptor, &socket);
+  if (error == 0) error = read_address(socket, given, size, &address);
+  if (error < 0) return error;
+  return socket->is_bound || socket->state != UNCONNECTED ? -EINVAL : bind_to(socket, address);
+}
+
+// The backlog has no limit.
+SYSCALL(listen, int descriptor) {
+  Socket *socket;
+  long error = use_socket(descriptor, &socket);
+  if (error < 0) return error;
+  if (socket->type == SOCK_DGRAM) return -EOPNOTSUPP;
+  if (socket->state == LISTENING) return 0;
+  if (socket->state != UNCONNECTED || bind_if_needed(socket) < 0 || !socket->is_bound) return -EINVAL;
+  if (is_taken(socket, true)) return -EADDRINUSE;
+  socket->state = LISTENING;
+  socket->owner = current->process->id;
+  // The simulator also learns of a listener on 127.0.0.1, so that it can explain why clients do not reach it.
+  if (is_reachable_from_outside(socket) || (is_internet(socket) && !socket->local.is_ipv6)) {
+    attach_to_network(socket);
+    NOTIFY(NOTICE_LISTEN, socket->id, socket->local.ip, socket->local.port);
+  }
+  return 0;
+}

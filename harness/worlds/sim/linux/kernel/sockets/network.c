@@ -1,0 +1,77 @@
+// The sockets that the simulator's network knows, and its events.
+#include "sockets.h"
+
+static Socket *by_id[1024];
+
+static Socket **bucket_of(int id) {
+  return &by_id[(unsigned)id % COUNT_OF(by_id)];
+}
+
+static void register_as(Socket *socket, int id) {
+  socket->id = id;
+  socket->next_with_hash = *bucket_of(id);
+  *bucket_of(id) = socket;
+}
+
+// The simulator gives negative numbers to the connections that it accepts.
+void attach_to_network(Socket *socket) {
+  static int last_id;
+  register_as(socket, ++last_id);
+}
+
+void detach_from_network(Socket *socket, bool resets) {
+  if (socket->id == 0) return;
+  NOTIFY(NOTICE_CLOSE, socket->id, resets);
+  UNLINK(*bucket_of(socket->id), socket, next_with_hash);
+  socket->id = 0;
+}
+
+static void accept_from_network(Socket *listener, int id, Address remote) {
+  Address local = {.ip = settings.ip, .port = listener->local.port};
+  Socket *socket = queue_connection(listener, &local, &remote);
+  register_as(socket, id);
+  apply_keep_alive(socket);
+}
+
+static void receive_datagram(Socket *socket, const Record *event) {
+  struct iovec part = {(void *)event->bytes, event->size};
+  Transfer transfer = {.parts = &part, .left = event->size};
+  deliver_datagram(socket, &(Address){.ip = event->values[1], .port = event->values[2]}, &transfer);
+}
+
+void handle_network_event(const Record *event) {
+  const long *values = event->values;
+  Socket *socket = *bucket_of(values[0]);
+  while (socket != NULL && socket->id != values[0]) socket = socket->next_with_hash;
+  // The program has closed it in the meantime.
+  if (socket == NULL) return;
+
+  switch (event->type) {
+  case COMMAND_ACCEPTED:
+    accept_from_network(socket, values[1], (Address){.ip = values[2], .port = values[3]});
+    break;
+  case COMMAND_CONNECTED:
+    socket->state = CONNECTED;
+    apply_keep_alive(socket);
+    announce(&socket->file, WRITABLE);
+    break;
+  case COMMAND_DATA:
+    memcpy(buffer_extend(&socket->received, event->size), event->bytes, event->size);
+    update_receive_window(socket);
+    announce(&socket->file, READABLE);
+    break;
+  case COMMAND_DATAGRAM:
+    receive_datagram(socket, event);
+    break;
+  case COMMAND_SET_FULL:
+    socket->is_send_buffer_full = values[1];
+    if (!socket->is_send_buffer_full) announce(&socket->file, WRITABLE);
+    break;
+  case COMMAND_ENDED:
+    receive_end(socket);
+    break;
+  case COMMAND_FAILED:
+    fail_connection(socket, values[1]);
+    break;
+  }
+}

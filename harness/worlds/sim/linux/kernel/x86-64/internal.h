@@ -1,0 +1,18 @@
+// What the files of this folder share.
+#pragma once
+#include "../processes/processes.h"
+
+#define SYSCALL_LENGTH 2
+#define TRAP_FLAG 0x100UL
+#define DIRECTION_FLAG 0x400UL
+// The arithmetic flags, the direction flag and the flag that shows CPUID.
+#define PROGRAM_FLAGS 0x200cd5UL
+
+// Labels in entry.S.
+extern const char enter_system_call[], enter_function[], copy_instruction[], copy_failed[], return_from_trap[];
+
+void save_vectors(Vectors *vectors);
+void load_vectors(const Vectors *vectors);
+// Performs the instruction that has just faulted, if it is one that reads the processor's identity or clock.
+bool emulate_instruction(Registers *registers);
+void patch_call_site(uint8_t *site, uint32_t number);

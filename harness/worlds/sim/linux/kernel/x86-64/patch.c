@@ -1,0 +1,70 @@
+// A trapped system call costs microseconds. So the instruction before it, if it is a known one, becomes a jump to a
+// trampoline that enters the kernel directly. The `syscall` itself stays, for code that jumps to it.
+#include "internal.h"
+#include <sys/mman.h>
+
+#define POOL_SIZE (256UL << 10)
+#define JUMP 0xe9
+#define JUMP_LENGTH 5
+#define NOP 0x90
+#define ALL_ACCESS (PROT_READ | PROT_WRITE | PROT_EXEC)
+
+typedef struct __attribute__((packed)) {
+  uint8_t displaced[8];
+  uint8_t load_rcx[2];
+  const void *return_address;
+  uint8_t jump_indirect[6];
+  const void *target;
+} Trampoline;
+
+// A jump reaches 2 GiB. One pool lies below programs with fixed addresses, and one below all other code.
+static const unsigned long pools[] = {1UL << 20, LIBRARY_AREA - POOL_SIZE};
+
+// Returns the length of the known code that ends at `site`, or 0.
+static size_t displaceable_length(const uint8_t *site, uint32_t number) {
+  static const uint8_t move_to_rax[] = {0x48, 0xc7, 0xc0};
+  static const uint8_t move_to_eax = 0xb8;
+  // mov %rcx, %rsi; mov %rbx, %rdi
+  static const uint8_t go_arguments[] = {0x48, 0x89, 0xce, 0x48, 0x89, 0xdf};
+
+  // The page before may not be mapped.
+  if ((unsigned long)site % PAGE < 7) return 0;
+  if (memcmp(site - sizeof go_arguments, go_arguments, sizeof go_arguments) == 0) return sizeof go_arguments;
+  if (memcmp(site - sizeof number, &number, sizeof number) != 0) return 0;
+  if (memcmp(site - 7, move_to_rax, sizeof move_to_rax) == 0) return 7;
+  bool may_have_prefix = (site[-6] & 0xf0) == 0x40;
+  return site[-5] == move_to_eax && !may_have_prefix ? 5 : 0;
+}
+
+static Trampoline *allocate_near(const uint8_t *site) {
+  for (size_t i = 0; i < COUNT_OF(pools); i++) {
+    unsigned *used = &current->process->space->layout.patches.used[i];
+    if ((unsigned long)site - pools[i] > INT_MAX || *used == POOL_SIZE / sizeof(Trampoline)) continue;
+    int flags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE;
+    if (*used == 0 && HOST(mmap, pools[i], POOL_SIZE, ALL_ACCESS, flags, -1) < 0) continue;
+    return (Trampoline *)pools[i] + (*used)++;
+  }
+  return NULL;
+}
+
+void patch_call_site(uint8_t *site, uint32_t number) {
+  // Unwinders recognize a signal frame by the bytes of this call.
+  if (number == SYS_rt_sigreturn) return;
+  size_t length = displaceable_length(site, number);
+  Trampoline *trampoline = length == 0 ? NULL : allocate_near(site);
+  // The page stays writable, because it may have been so before.
+  if (trampoline == NULL || HOST(mprotect, (unsigned long)site / PAGE * PAGE, PAGE, ALL_ACCESS) < 0) return;
+
+  uint8_t *start = site - length;
+  *trampoline = (Trampoline){
+      .load_rcx = {0x48, 0xb9},
+      .return_address = site + SYSCALL_LENGTH,
+      .jump_indirect = {0xff, 0x25},
+      .target = enter_system_call,
+  };
+  memset(trampoline->displaced, NOP, sizeof trampoline->displaced);
+  memcpy(trampoline->displaced, start, length);
+  int32_t distance = (uint8_t *)trampoline - (start + JUMP_LENGTH);
+  start[0] = JUMP;
+  memcpy(start + 1, &distance, sizeof distance);
+}

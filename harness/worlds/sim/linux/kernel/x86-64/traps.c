@@ -1,0 +1,73 @@
+// Handles the real signals: trapped system calls, faults, and the timer that looks for spinning threads.
+// A handler never runs the kernel itself. It changes the registers so that the thread enters the kernel afterwards.
+#include "internal.h"
+#include <sys/mman.h>
+#include <ucontext.h>
+
+#define SIGNAL_STACK_SIZE (64 << 10)
+#define HAS_RESTORER 0x04000000
+
+static siginfo_t fault;
+
+static void on_fault(void) {
+  deliver_fault(&fault);
+}
+
+static void divert(Registers *registers, void (*function)(void)) {
+  registers->flags &= PROGRAM_FLAGS;
+  *current->context.registers = *registers;
+  registers->rsp = (unsigned long)current->context.registers;
+  registers->rbx = (unsigned long)function;
+  registers->rip = (unsigned long)enter_function;
+}
+
+static void on_step(Registers *registers) {
+  uint64_t state = registers->flags & PROGRAM_FLAGS;
+  const unsigned long *values = (unsigned long *)registers;
+  for (size_t i = 0; i < offsetof(Registers, flags) / sizeof *values; i++) state = mix_bits(state ^ values[i]);
+  SpinStep step = follow_spin(state);
+  if (step == SPIN_STEP_AGAIN) registers->flags |= TRAP_FLAG;
+  if (step == SPIN_PREEMPT) divert(registers, preempt_spinner);
+}
+
+static void on_signal(int number, siginfo_t *info, ucontext_t *context) {
+  Registers *registers = (Registers *)context->uc_mcontext.gregs;
+  bool is_in_kernel = registers->rip >> 32 == KERNEL_CODE >> 32;
+  if (number == SIGVTALRM) {
+    if (!is_in_kernel && !(registers->flags & TRAP_FLAG) && suspects_spin()) registers->flags |= TRAP_FLAG;
+    return;
+  }
+  registers->flags &= ~TRAP_FLAG;
+  if (number == SIGTRAP && info->si_code == TRAP_TRACE) {
+    if (!is_in_kernel) on_step(registers);
+  } else if (registers->rip == (unsigned long)copy_instruction) {
+    registers->rip = (unsigned long)copy_failed;
+  } else if (is_in_kernel) {
+    halt(HALT_FAULT, registers->rip - KERNEL_CODE);
+  } else if (number == SIGSYS) {
+    patch_call_site((uint8_t *)registers->rip - SYSCALL_LENGTH, registers->rax);
+    registers->rcx = registers->rip;
+    registers->rip = (unsigned long)enter_system_call;
+  } else if (number == SIGSEGV && info->si_code == SI_KERNEL && emulate_instruction(registers)) {
+    divert(registers, maybe_preempt);
+  } else {
+    fault = *info;
+    divert(registers, on_fault);
+  }
+}
+
+void install_traps(void) {
+  static const int numbers[] = {SIGSYS, SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP, SIGVTALRM};
+  stack_t stack = {.ss_sp = (void *)KERNEL_SIGNAL_STACK, .ss_size = SIGNAL_STACK_SIZE};
+  HOST(mmap, stack.ss_sp, stack.ss_size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1);
+  HOST(sigaltstack, &stack);
+  SignalAction action = {
+      .handler = (unsigned long)on_signal,
+      .flags = SA_SIGINFO | SA_ONSTACK | SA_RESTART | HAS_RESTORER,
+      .restorer = (unsigned long)return_from_trap,
+      .mask = SIGNAL_BIT(SIGVTALRM),
+  };
+  for (size_t i = 0; i < COUNT_OF(numbers); i++) HOST(rt_sigaction, numbers[i], &action, NULL, sizeof action.mask);
+  uint64_t none = 0;
+  HOST(rt_sigprocmask, SIG_SETMASK, &none, NULL, sizeof none);
+}

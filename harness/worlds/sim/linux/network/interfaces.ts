@@ -1,0 +1,160 @@
+/** The two network interfaces of a container, as rtnetlink(7) and netdevice(7) describe them. */
+import { loopback } from '../../programs/network/internet.ts';
+import { Errno, hex, ints, longAt, Missing, roundUp, struct } from '../abi.ts';
+import type { Call, Reply } from '../calls/call.ts';
+import type { System } from '../system.ts';
+import { ipBytes } from './addresses.ts';
+
+interface Interface {
+  readonly index: number;
+  readonly name: string;
+  readonly type: number;
+  readonly flags: number;
+  readonly mtu: number;
+  readonly mac: Buffer;
+  readonly ip: Buffer;
+  readonly prefix: number;
+  readonly scope: number;
+}
+
+const Flag = { up: 1, broadcast: 2, loopback: 8, running: 0x40 };
+const Message = { error: 2, done: 3, link: 16, getLinks: 18, address: 20, getAddresses: 22, route: 24, getRoutes: 26 };
+const RouteAttribute = { destination: 1, interface: 4, source: 7 };
+const mainTable = 254;
+const unicast = 1;
+const LinkAttribute = { mac: 1, name: 3, mtu: 4 };
+const AddressAttribute = { address: 1, local: 2, label: 3 };
+const Request = {
+  name: 0x8910,
+  list: 0x8912,
+  flags: 0x8913,
+  address: 0x8915,
+  broadcast: 0x8919,
+  mask: 0x891b,
+  mtu: 0x8921,
+  mac: 0x8927,
+  index: 0x8933,
+};
+const Hardware = { ethernet: 1, loopback: 772 };
+const Scope = { global: 0, link: 253, host: 254 };
+const multipart = 2;
+const ipv4 = 2;
+const nameSize = 16;
+const requestSize = 40;
+const headerSize = 16;
+
+const encodeHeader = struct(headerSize, { size: [0, 4], type: [4, 2], flags: [6, 2], sequence: [8, 4], port: [12, 4] });
+const encodeLink = struct(16, { type: [2, 2], index: [4, 4], flags: [8, 4] });
+const encodeAddress = struct(8, { family: [0, 1], prefix: [1, 1], scope: [3, 1], index: [4, 4] });
+const encodeRoute = struct(12, { family: [0, 1], prefix: [1, 1], table: [4, 1], scope: [6, 1], type: [7, 1] });
+const encodeAttribute = struct(4, { size: [0, 2], type: [2, 2] });
+
+/** Returns the datagrams that answer a request. */
+export function answerNetlink(system: System, port: number, request: Buffer): Buffer[] {
+  if (request.length < headerSize) return [];
+  const [type, sequence] = [request.readUInt16LE(4), request.readUInt32LE(8)];
+  const message = (kind: number, ...parts: readonly Uint8Array[]): Buffer => {
+    const body = Buffer.concat(parts);
+    return Buffer.concat([
+      encodeHeader({ size: headerSize + body.length, type: kind, flags: multipart, sequence, port }),
+      body,
+    ]);
+  };
+  const link = ({ name, mac, mtu, ...rest }: Interface): Buffer =>
+    message(
+      Message.link,
+      encodeLink(rest),
+      attribute(LinkAttribute.name, Buffer.from(`${name}\0`)),
+      attribute(LinkAttribute.mtu, ints(mtu)),
+      attribute(LinkAttribute.mac, mac),
+    );
+  const address = ({ name, ip, ...rest }: Interface): Buffer =>
+    message(
+      Message.address,
+      encodeAddress({ ...rest, family: ipv4 }),
+      attribute(AddressAttribute.address, ip),
+      attribute(AddressAttribute.local, ip),
+      attribute(AddressAttribute.label, Buffer.from(`${name}\0`)),
+    );
+
+  // As on a run's own Docker network, there is no default route.
+  const route = ({ index, ip, prefix }: Interface): Buffer =>
+    message(
+      Message.route,
+      encodeRoute({ family: ipv4, prefix, table: mainTable, scope: Scope.link, type: unicast }),
+      attribute(RouteAttribute.destination, Buffer.from(ip).fill(0, prefix / 8)),
+      attribute(RouteAttribute.source, ip),
+      attribute(RouteAttribute.interface, ints(index)),
+    );
+
+  const interfaces = interfacesOf(system);
+  const done = message(Message.done, ints(0));
+  if (type === Message.getLinks) return [...interfaces.map(link), done];
+  if (type === Message.getAddresses) return [...interfaces.map(address), done];
+  if (type === Message.getRoutes) return [...interfaces.slice(1).map(route), done];
+  system.gaps.missingCall('sendto', `netlink message ${type}`);
+  return [message(Message.error, ints(-new Errno('EOPNOTSUPP').number), request)];
+}
+
+/** Answers an `ioctl` on a socket. */
+export function describeInterface(call: Call, request: number): Reply {
+  const interfaces = interfacesOf(call.system);
+  if (request === Request.list) {
+    const list = call.bytes(2, 16);
+    const [room, address] = [list.readInt32LE(0), longAt(list, 8)];
+    const fitting = address === 0 ? interfaces : interfaces.slice(0, Math.floor(room / requestSize));
+    if (address !== 0) call.poke(address, Buffer.concat(fitting.map(({ name, ip }) => named(name, socketAddress(ip)))));
+    return call.output(2, ints(fitting.length * requestSize));
+  }
+  if (!Object.values(Request).includes(request)) throw new Missing('ENOTTY', `request ${hex(request)}`);
+  const wanted = request === Request.name ? call.bytes(2, requestSize).readInt32LE(nameSize) : call.text(2);
+  const found = interfaces.find(({ name, index }) => wanted === name || wanted === index);
+  if (found === undefined) throw new Errno('ENODEV');
+  const isNetwork = (position: number): boolean => position < found.prefix / 8;
+  const values = {
+    [Request.flags]: ints(found.flags),
+    [Request.address]: socketAddress(found.ip),
+    [Request.broadcast]: socketAddress(found.ip.map((byte, position) => (isNetwork(position) ? byte : 0xff))),
+    [Request.mask]: socketAddress(found.ip.map((_, position) => (isNetwork(position) ? 0xff : 0))),
+    [Request.mtu]: ints(found.mtu),
+    [Request.mac]: Buffer.concat([ints(found.type).subarray(0, 2), found.mac]),
+  };
+  return call.output(2, named(found.name, values[request] ?? ints(found.index)));
+}
+
+function interfacesOf({ machine }: System): Interface[] {
+  const ip = ipBytes(machine.address);
+  const flags = Flag.up | Flag.running;
+  return [
+    {
+      index: 1,
+      name: 'lo',
+      type: Hardware.loopback,
+      flags: flags | Flag.loopback,
+      mtu: 65_536,
+      mac: Buffer.alloc(6),
+      ip: ipBytes(loopback),
+      prefix: 8,
+      scope: Scope.host,
+    },
+    {
+      index: 2,
+      name: 'eth0',
+      type: Hardware.ethernet,
+      flags: flags | Flag.broadcast,
+      mtu: 1500,
+      mac: Buffer.from([0x02, 0x42, ...ip]),
+      ip,
+      prefix: 24,
+      scope: Scope.global,
+    },
+  ];
+}
+
+const attribute = (type: number, value: Uint8Array): Buffer =>
+  Buffer.concat([encodeAttribute({ size: 4 + value.length, type }), value], 4 + roundUp(value.length, 4));
+
+const socketAddress = (ip: Uint8Array): Buffer => Buffer.concat([ints(ipv4), ip]);
+
+const named = (name: string, value: Uint8Array): Buffer =>
+  Buffer.concat([Buffer.from(name.padEnd(nameSize, '\0')), value], requestSize);

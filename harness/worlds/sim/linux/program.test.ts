@@ -1,0 +1,82 @@
+import { beforeAll, describe, expect, test } from 'vitest';
+import { openHost } from './host.ts';
+import { requireHost } from './link/addon.ts';
+import { buildCases, lacksLinux, runCase, startCase } from './testing/cases.ts';
+
+const toContainers = expect.stringContaining('-w docker');
+
+test.each([
+  ['darwin', 'x64'],
+  ['linux', 'arm64'],
+] as const)('%s on %s is refused', (platform, arch) => {
+  expect(() => requireHost({ platform, arch })).toThrow(
+    expect.objectContaining({ code: 'bad-usage', hint: toContainers }),
+  );
+});
+
+describe.skipIf(lacksLinux('simulated Linux programs'))('a Linux program', { timeout: 120_000 }, () => {
+  beforeAll(() => Promise.all([openHost(), buildCases()]), 300_000);
+
+  test('gets its threads, addresses, clocks and random bytes from the seed, even if a thread spins', async () => {
+    const outputOf = async (seed: number) => (await runCase(['entropy'], {}, seed)).lines;
+    const first = await outputOf(1);
+    expect(first).toHaveLength(10);
+    expect(await outputOf(1)).toEqual(first);
+    expect(await outputOf(2)).not.toEqual(first);
+  });
+
+  test.each([
+    ['kill', 1000, []],
+    ['powerCut', 1000, ['unsynced', 'mapped', 'range']],
+    ['powerCut', 61_000, []],
+  ] as const)('after %s at %i ms has lost %j', async (fault, ms, lost) => {
+    const bed = await startCase(['durability']);
+    await bed.run(ms);
+    bed[fault]('n1');
+    bed.restart('n1');
+    await bed.runUntil(() => bed.lines.length === 7);
+    expect(bed.printed().filter((line) => line.endsWith('0'))).toEqual(lost.map((name) => `${name} = 0`));
+  });
+
+  test('sees the faults of its disk only in the data folder', async () => {
+    const bed = await startCase(['change_files', 'a', '/tmp/b']);
+    bed.host('n1').disk.inject({ kind: 'disk-read-only' });
+    await bed.runUntil(() => bed.exits.length > 0);
+    expect(bed.printed()).toEqual(['a: Read-only file system', 'a: No such file or directory', '/tmp/b = 0']);
+  });
+
+  test('ends at a signal', async () => {
+    const bed = await startCase(['store']);
+    await bed.run(100);
+    bed.signal('n1', 'SIGTERM');
+    await bed.run(100);
+    expect(bed.exits).toMatchObject([{ status: 143 }]);
+  });
+
+  test('that does not exist exits as in a container', async () => {
+    const bed = await runCase([], { command: ['absent'], environment: { PATH: '/bin:/app' } });
+    expect([bed.exits[0]?.status, ...bed.printed()]).toEqual([127, 'exec absent: no such file or directory']);
+  });
+
+  test('has a missing call noted, unless the user has accepted that', async () => {
+    expect([...(await runCase(['watch'])).gaps]).toEqual(['the system call `inotify_init1`']);
+    const accepted = await runCase(['watch'], { ignoredCalls: ['inotify_init1'] });
+    expect([accepted.gaps.size, accepted.substitutions.size]).toEqual([0, 1]);
+  });
+
+  test.each([
+    ['worker_process', /^n1 needs concurrent processes.*`accept`/],
+    ['shared_memory', /^n1 needs concurrent processes.*`shmget`/],
+    ['ring', /^n1 called `io_uring_setup`/],
+    ['spin', /^A thread of n1 spins/],
+  ])('ends the run with a reason: %s', async (name, message) => {
+    await expect(runCase([name])).rejects.toMatchObject({
+      message: expect.stringMatching(message),
+      hint: toContainers,
+    });
+  });
+
+  test('ends the run if a thread counts for ever', { tags: ['release'] }, async () => {
+    await expect(runCase(['count_for_ever'])).rejects.toThrow('A thread of n1 spins');
+  });
+});

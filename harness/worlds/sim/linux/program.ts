@@ -1,0 +1,35 @@
+/** A service's own Linux program as a `Program`. See docs/contributing/linux-programs.md. */
+import type { Program } from '../programs/machine.ts';
+import { Container } from './container.ts';
+import { Tree } from './files/tree.ts';
+import { openHost } from './host.ts';
+import type { LinuxOptions } from './options.ts';
+
+export interface LinuxProgram extends Program {
+  /** Whether the health check has passed since the last start. */
+  isHealthy(): boolean;
+}
+
+/** Runtimes size their thread pools by this number. */
+const cpuCounts = [1, 2, 4];
+
+/** @throws HarnessError if this machine cannot run Linux programs */
+export async function linuxProgram(options: LinuxOptions): Promise<LinuxProgram> {
+  const host = await openHost();
+  let tree: Tree | undefined;
+  let cpus: number | undefined;
+  let container: Container | undefined;
+  return {
+    description: options.command[0] ?? '',
+    // A drive writes a sector completely or not at all, and the logs of databases rely on that.
+    diskOptions: { survive: 0.5, tear: 0 },
+    start(machine) {
+      cpus ??= machine.random.pick(cpuCounts);
+      tree ??= new Tree(machine, options, cpus);
+      tree.attach(machine);
+      container = new Container({ machine, options, tree, cpus }, host);
+      return container;
+    },
+    isHealthy: () => container?.isHealthy === true,
+  };
+}

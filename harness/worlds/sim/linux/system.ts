@@ -1,0 +1,44 @@
+/** The simulator's share of one running container: what its system calls work on. */
+import type { Machine } from '../programs/machine.ts';
+import type { Inode } from './files/inode.ts';
+import type { Locks } from './files/locks.ts';
+import type { Mappings } from './files/mappings.ts';
+import type { OpenFiles } from './files/open-files.ts';
+import type { Tree } from './files/tree.ts';
+import type { Gaps } from './gaps.ts';
+import type { Link } from './link/link.ts';
+import type { CommandType } from './link/protocol.ts';
+import type { LinuxOptions } from './options.ts';
+
+export interface System {
+  readonly machine: Machine;
+  readonly options: LinuxOptions;
+  readonly cpus: number;
+  readonly link: Link;
+  readonly gaps: Gaps;
+  readonly tree: Tree;
+  readonly files: OpenFiles;
+  readonly mappings: Mappings;
+  readonly locks: Locks;
+  /** Queues an event for the kernel, and lets it run. */
+  post(type: CommandType, values: readonly number[], bytes?: Uint8Array): void;
+}
+
+/** A child starts with a copy of this. The kernel has the rest: threads, descriptors, signals and memory. */
+export interface Process {
+  readonly id: number;
+  workingFolder: Inode;
+  umask: number;
+  uid: number;
+  gid: number;
+  groups: readonly number[];
+  /** The soft and hard values that the program has set, by resource. They are not enforced. */
+  limits: Readonly<Record<number, Uint8Array>>;
+  executable: string;
+  args: readonly string[];
+}
+
+export const memorySize = 4 * 2 ** 30;
+
+/** Programs choose their system calls by it. This release is older than `clone3` and `pidfd_open`. */
+export const kernelRelease = '5.2.0';

@@ -1,0 +1,105 @@
+// Cases that run only in the simulator.
+#include "cases.h"
+#include <cpuid.h>
+#include <sys/inotify.h>
+#include <sys/shm.h>
+
+static volatile int is_released;
+
+CASE(read_files) {
+  for (char **path = arguments; *path != NULL; path++) show_file(*path);
+}
+
+CASE(change_files) {
+  for (char **path = arguments; *path != NULL; path++) {
+    char *mapped = mmap(NULL, 1, PROT_READ, MAP_SHARED, open(*path, O_RDONLY), 0);
+    if (mprotect(mapped, 1, PROT_WRITE) == 0) *mapped = '!';
+    put_file(*path, "changed");
+    chmod(*path, 0);
+    show(*path, unlink(*path));
+  }
+}
+
+CASE(reach) {
+  struct sockaddr_in port = ipv4("127.0.0.1", atoi(arguments[0]));
+  struct sockaddr_un name = {.sun_family = AF_UNIX};
+  strncpy(name.sun_path, arguments[1], sizeof name.sun_path - 1);
+  show("tcp", connect(socket(AF_INET, SOCK_STREAM, 0), &port, sizeof port));
+  show("unix", connect(socket(AF_UNIX, SOCK_STREAM, 0), &name, sizeof name));
+}
+
+static void *print_entropy(void *name) {
+  for (int i = 0; i < 5; i++) {
+    unsigned drawn, eax, ebx, ecx, edx;
+    syscall(SYS_getrandom, &drawn, sizeof drawn, 0);
+    __cpuid(1, eax, ebx, ecx, edx);
+    printf("%s %x %llu %p %p %d %x\n", (char *)name, drawn, __builtin_ia32_rdtsc(), (void *)&drawn, malloc(1 << 20),
+           gettid(), ecx);
+  }
+  return NULL;
+}
+
+static void *release_later(void *unused) {
+  usleep(1000);
+  is_released = 1;
+  return unused;
+}
+
+CASE(entropy) {
+  pthread_t printer, releaser;
+  pthread_create(&printer, NULL, print_entropy, "other");
+  pthread_create(&releaser, NULL, release_later, NULL);
+  while (!is_released) continue;
+  print_entropy("main");
+  pthread_join(printer, NULL);
+}
+
+CASE(spin) {
+  while (!is_released) continue;
+}
+
+CASE(count_for_ever) {
+  for (;;) is_released++;
+}
+
+CASE(worker_process) {
+  struct sockaddr_in address = ipv4("0.0.0.0", 80);
+  int listener = bound_socket(SOCK_STREAM, &address);
+  listen(listener, 1);
+  if (fork() == 0) accept(listener, NULL, NULL);
+  pause();
+}
+
+CASE(shared_memory) {
+  shmget(IPC_PRIVATE, 4096, 0600);
+}
+
+CASE(ring) {
+  if (syscall(SYS_io_uring_setup, 1, buffer) < 0) exit(1);
+}
+
+CASE(watch) {
+  SHOW(inotify_init1(0));
+}
+
+// Writes one file in each way at its first start, and later prints how many bytes of each are left.
+CASE(durability) {
+  const char *paths[] = {"fsync", "dsync", "msync", "unsynced", "mapped", "range", "/tmp/elsewhere"};
+  const size_t size = 1 << 16;
+  for (int i = 0; i < 7; i++) {
+    int file = open(paths[i], O_RDWR | O_CREAT | (i == 1 ? O_DSYNC : 0), 0666);
+    if (read(file, buffer, size) > 0) {
+      show(paths[i], strspn(buffer, "x") == size);
+      continue;
+    }
+    if (ftruncate(file, size) < 0 || fsync(file) < 0) exit(1);
+    char *bytes = paths[i][0] == 'm' ? mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0) : buffer;
+    memset(bytes, 'x', size);
+    if (bytes == buffer && write(file, bytes, size) < 0) exit(1);
+    if (strcmp(paths[i], "fsync") == 0) fsync(file);
+    if (strcmp(paths[i], "msync") == 0) msync(bytes, size, MS_SYNC);
+    if (strcmp(paths[i], "range") == 0)
+      sync_file_range(file, 0, size, SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER);
+  }
+  pause();
+}

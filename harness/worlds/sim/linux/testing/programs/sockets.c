@@ -1,0 +1,141 @@
+// Conformance of sockets. The argument is the machine's own address.
+#include "cases.h"
+#include <ifaddrs.h>
+#include <net/if.h>
+#include <netinet/tcp.h>
+
+static int option(int descriptor, int level, int name) {
+  int value;
+  return getsockopt(descriptor, level, name, &value, &(socklen_t){sizeof value}) < 0 ? -1 : value;
+}
+
+CASE(connections) {
+  struct sockaddr_in address = ipv4(arguments[0], 0), peer, own;
+  socklen_t size = sizeof peer;
+  int listener = bound_socket(SOCK_STREAM | SOCK_NONBLOCK, &address),
+      client = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
+  SHOW(socket(AF_INET, SOCK_STREAM, IPPROTO_UDP));
+  SHOW(listen(creat("a", 0666), 1));
+  SHOW(bind(listener, &address, size));
+  SHOW(bind(client, &address, size));
+  SHOW(accept(listener, NULL, NULL));
+  SHOW(events_of(client));
+  SHOW(read(client, buffer, 1));
+  SHOW(write(client, "x", 1));
+  SHOW(shutdown(listener, 9));
+  SHOW(getpeername(client, &peer, &size));
+  SHOW(connect(client, &address, size));
+  SHOW(await(client, POLLOUT));
+  SHOW(option(client, SOL_SOCKET, SO_ERROR));
+  SHOW(option(client, SOL_SOCKET, SO_ERROR));
+
+  SHOW(setsockopt(listener, IPPROTO_TCP, TCP_NODELAY, &(int){1}, 4));
+  SHOW(listen(listener, 1));
+  SHOW(accept(listener, NULL, NULL));
+  client = socket(AF_INET, SOCK_STREAM, 0);
+  SHOW(connect(client, &address, size));
+  SHOW(connect(client, &address, size));
+  SHOW(await(listener, POLLIN));
+  int server = accept(listener, &peer, &size);
+  getsockname(client, &own, &size);
+  SHOW(memcmp(&peer, &own, size));
+  SHOW(option(server, IPPROTO_TCP, TCP_NODELAY));
+  SHOW(setsockopt(server, SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){0, 1000}, sizeof(struct timeval)));
+  show_read(server, 1);
+}
+
+CASE(streams) {
+  int pair[2];
+  tcp_pair(arguments[0], pair);
+  SHOW(write(pair[0], "hello", 5));
+  SHOW(shutdown(pair[0], SHUT_WR));
+  SHOW(write(pair[0], "x", 1));
+  SHOW(await(pair[1], POLLRDHUP));
+  SHOW(recv(pair[1], buffer, 2, MSG_PEEK));
+  show_read(pair[1], 9);
+  show_read(pair[1], 9);
+
+  tcp_pair(arguments[0], pair);
+  SHOW(write(pair[0], "x", 1));
+  await(pair[1], POLLIN);
+  close(pair[1]);
+  SHOW(await(pair[0], 0));
+  show_read(pair[0], 1);
+  SHOW(write(pair[0], "x", 1));
+
+  // A reader that does not read stops its sender, and later gets every byte.
+  tcp_pair(arguments[0], pair);
+  long sent = 0, size = 0;
+  while (sent < 1 << 26 && poll(&(struct pollfd){pair[0], POLLOUT, 0}, 1, 50) > 0) {
+    size = send(pair[0], buffer, sizeof buffer, MSG_DONTWAIT);
+    if (size > 0) sent += size;
+  }
+  SHOW(sent < 1 << 26);
+  close(pair[0]);
+  while ((size = recv(pair[1], buffer, sizeof buffer, MSG_WAITALL)) > 0) sent -= size;
+  SHOW(sent);
+}
+
+CASE(datagrams) {
+  struct sockaddr_in first = ipv4(arguments[0], 0), second = first, from;
+  int one = bound_socket(SOCK_DGRAM, &first), other = bound_socket(SOCK_DGRAM, &second);
+  SHOW(listen(one, 1));
+  SHOW(write(one, "x", 1));
+  SHOW(recv(one, buffer, 1, MSG_DONTWAIT));
+  SHOW(sendto(one, buffer, 70000, 0, &second, sizeof second));
+  SHOW(sendto(one, "hello", 5, 0, &second, sizeof second));
+  SHOW(recv(other, buffer, 1, MSG_PEEK | MSG_TRUNC));
+  struct msghdr message = {
+      .msg_name = &from, .msg_namelen = sizeof from, .msg_iov = &(struct iovec){buffer, 2}, .msg_iovlen = 1};
+  SHOW(recvmsg(other, &message, 0));
+  SHOW(message.msg_flags);
+  SHOW(memcmp(&from, &first, sizeof from));
+  SHOW(connect(other, &first, sizeof first));
+  SHOW(send(other, "", 0, 0));
+  SHOW(await(one, POLLIN));
+  SHOW(recv(one, buffer, 9, 0));
+  SHOW(events_of(one));
+}
+
+CASE(unix_sockets) {
+  struct sockaddr_un address = {AF_UNIX, "socket"}, peer;
+  socklen_t size = sizeof address;
+  int listener = socket(AF_UNIX, SOCK_STREAM, 0), client = socket(AF_UNIX, SOCK_STREAM, 0);
+  SHOW(connect(client, &address, size));
+  SHOW(bind(listener, &address, size));
+  SHOW(bind(client, &address, size));
+  SHOW(connect(client, &address, size));
+  SHOW(open("socket", O_RDONLY));
+  SHOW(listen(listener, 1));
+  SHOW(connect(client, &address, size));
+  SHOW(getpeername(client, &peer, &size));
+  show(peer.sun_path, size);
+  SHOW(write(client, "hello", 5));
+  show_read(accept(listener, NULL, NULL), 9);
+  int unnamed = socket(AF_UNIX, SOCK_DGRAM, 0);
+  SHOW(bind(unnamed, &address, sizeof(sa_family_t)));
+  SHOW(getsockname(unnamed, &peer, &size));
+  SHOW(size);
+  const int types[] = {SOCK_STREAM, SOCK_DGRAM, SOCK_SEQPACKET};
+  for (int i = 0, pair[2]; i < 3; i++) {
+    SHOW(socketpair(AF_UNIX, types[i] | SOCK_NONBLOCK, 0, pair));
+    SHOW(write(pair[0], "one", 3));
+    SHOW(write(pair[0], "two", 3));
+    close(pair[0]);
+    for (int reads = 0; reads < 3; reads++) show_read(pair[1], 9);
+    SHOW(events_of(pair[1]));
+    SHOW(write(pair[1], "x", 1));
+  }
+}
+
+CASE(interfaces) {
+  SHOW(if_nametoindex("lo"));
+  SHOW(if_nametoindex("none"));
+  struct ifaddrs *each;
+  for (SHOW(getifaddrs(&each)); each != NULL; each = each->ifa_next) {
+    const struct sockaddr_in *address = (void *)each->ifa_addr, *mask = (void *)each->ifa_netmask;
+    if (address == NULL || address->sin_family != AF_INET || address->sin_addr.s_addr != htonl(INADDR_LOOPBACK))
+      continue;
+    printf("%s %s %d\n", each->ifa_name, inet_ntoa(mask->sin_addr), each->ifa_flags & IFF_LOOPBACK);
+  }
+}
