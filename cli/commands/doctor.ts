@@ -11,6 +11,7 @@ import { findCompose } from '../../harness/worlds/compose/resolve/docker-compose
 import { INSTALL_COMPOSE } from '../../harness/worlds/compose/resolve/request.ts';
 import { type Diagnosis, type ExamineOptions, examineEngine } from '../../harness/worlds/docker/doctor.ts';
 import { recipesOf } from '../../harness/worlds/docker/images/images.ts';
+import { openHost } from '../../harness/worlds/sim/linux/host.ts';
 import { loadNative } from '../../harness/worlds/sim/lockstep/native.ts';
 import { findPostgres, findRedis, type ServerBinary } from '../../harness/worlds/sim/lockstep/requirements.ts';
 import { loadFaultFindings, staticFaultFindings } from '../faults.ts';
@@ -36,6 +37,7 @@ export async function doctor(context: Context, name: string | undefined, flags: 
   const containers = engine.some(({ world }) => world === 'docker') ? loadFaultFindings('docker') : [];
   const findings = [
     simulator,
+    await tryOptional('simulated Linux programs', examineLinux),
     ...(await examineLockstep()),
     ...engine,
     await tryOptional('Docker Compose', examineCompose),
@@ -57,6 +59,11 @@ function examineCompose(): string {
     message: 'needed only to build the images of a Compose file',
     hint: INSTALL_COMPOSE,
   });
+}
+
+async function examineLinux(): Promise<string> {
+  const { masksCpu } = await openHost();
+  return `the simulator's kernel is compiled and starts; a run replays exactly on ${masksCpu ? 'other processors too' : 'this model of processor'}`;
 }
 
 /** What a service's own PostgreSQL and Redis need in the simulator. */

@@ -87,7 +87,7 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   refuseOptions(context, project, chosen, world, resolved);
   const log = (text: string): void => context.stderr.write(`${text}\n`);
   const simulation = isSimulatedService(chosen, world)
-    ? await prepareServices(context, { chosen: [chosen], nodes })
+    ? await prepareServices(context, { chosen: [chosen], nodes, recorded: stored?.header })
     : undefined;
   const breakpoint = await breakpointOf(context, flags, chosen.target, world);
   const clusters =

@@ -67,6 +67,10 @@ export async function shrink(context: Context, what: string, flags: Flags): Prom
   const { config, run } = await (existsSync(path)
     ? fromFile(context, project, path, flags)
     : fromPattern(context, project, what, flags));
+  if (run.history.header.linux !== undefined) {
+    const message = 'A run of Linux programs cannot be shrunk, because any edit changes the order of their threads.';
+    throw new HarnessError({ code: 'bad-usage', message, hint: 'Use `pitchpole replay`, which repeats it exactly.' });
+  }
   const { target, pattern, test } = config;
   const variant = variantOf(test);
   const isService = isSystem(target);

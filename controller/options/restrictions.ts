@@ -94,14 +94,14 @@ export const restrictions: readonly Restriction[] = [
     settings: ['build'],
     notFor: ['sim', 'process'],
     refusesFlag: 'all',
-    problem: () => 'is for containers only: this run uses no images',
-    hint: 'Remove it, or add `-w docker`.',
+    problem: () => 'is for containers only: this run rebuilds no images',
+    hint: 'Remove it, or add `-w docker`. For a simulated Linux program, run `docker compose build` first.',
   },
   {
     settings: ['image', 'against'],
     notFor: ['simulated-service'],
     refusesFlag: 'any',
-    problem: (test) => `does not apply to ${test}: the simulator runs the files on this machine instead of the images`,
+    problem: (test) => `does not apply to ${test}: the simulator runs only the programs that the config names`,
     hint: 'Remove it, or add `-w docker`.',
   },
   {

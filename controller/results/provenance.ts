@@ -14,7 +14,10 @@ import type { Project } from '../lookup.ts';
 export function provenanceOf(target: string, project: Project, recorded: Provenance = {}): Provenance | undefined {
   const isOwn = project.config.targets?.some(({ name }) => name === target) === true;
   const variables = mergeVariables([recorded, configVariables(isOwn ? project.configFile : undefined)]);
-  const provenance = { ...defined({ images: recorded.images, suite: project.suite }), ...variables };
+  const provenance = {
+    ...defined({ images: recorded.images, linux: recorded.linux, suite: project.suite }),
+    ...variables,
+  };
   return Object.keys(provenance).length === 0 ? undefined : provenance;
 }
 
@@ -46,6 +49,8 @@ export function describeProvenance(records: readonly (Provenance | undefined)[])
         `${id} (${users(name) || 'upgrade'})${origin === undefined ? '' : `, ${origin}`}`,
       ]),
     ),
+    ...Object.fromEntries(all.flatMap(({ linux }) => linux?.mounts ?? []).map(({ name, id }) => [`mount ${name}`, id])),
+    ...defined({ 'CPU features': all.find(({ linux }) => linux !== undefined)?.linux?.cpuFeatures }),
     ...(variables.length === 0 ? {} : { variables: variables.join(' ') }),
     ...(secrets.length === 0 ? {} : { 'secrets (not recorded)': secrets.join(' ') }),
   };
@@ -75,7 +80,22 @@ export function differences(recorded: Provenance, now: Provenance): string[] {
   const variables = [...new Set(names)]
     .filter((name) => shown(now, name) !== shown(recorded, name))
     .map((name) => `${name} is ${shown(now, name)}, but was ${shown(recorded, name)}`);
-  return [...images, ...variables];
+  return [...images, ...linuxDifferences(recorded, now), ...variables];
+}
+
+function linuxDifferences({ linux: recorded }: Provenance, { linux: now }: Provenance): string[] {
+  if (recorded === undefined || now === undefined) return [];
+  const changed = recorded.mounts.filter(
+    ({ name, id }) => !now.mounts.some((mount) => mount.name === name && mount.id === id),
+  );
+  return [
+    ...changed.map(
+      ({ name, containers }) => `the program of ${containers.join(', ')} has changed, or another file in ${name}`,
+    ),
+    ...(recorded.cpuFeatures === now.cpuFeatures
+      ? []
+      : [`the CPU features are ${now.cpuFeatures}, but were ${recorded.cpuFeatures}`]),
+  ];
 }
 
 const maxEarlierRuns = 20;

@@ -2,7 +2,7 @@
 
 import type { Target } from '../../harness/core/model/target.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
-import type { Provenance, WorldKind } from '../../harness/core/model/types.ts';
+import { emptyRootVariable, type Provenance, type WorldKind } from '../../harness/core/model/types.ts';
 import type { Context } from '../context.ts';
 import type { Project, SelectedPattern } from '../lookup.ts';
 import type { ResolvedSettings } from '../options/options.ts';
@@ -31,14 +31,8 @@ export function inChosenWorld(selected: SelectedPattern, { origins }: ResolvedSe
 
 /** Continues the hint of a selection that does not run in the simulator. */
 export function howToSimulate(chosen: readonly SelectedPattern[]): string {
-  if (chosen.some(({ target }) => target.worlds.includes('sim') && isSystem(target))) {
-    return ' To simulate a Node.js service instead, add `-w sim`.';
-  }
-  // Only the user's own services record calls.
-  const isOwn = chosen.some(({ target }) => target.system?.recordCalls !== undefined);
-  return isOwn
-    ? ' To simulate a Node.js service instead, add `programs: {}` to `defineService`, which runs the command of each container.'
-    : '';
+  const canBeSimulated = chosen.some(({ target }) => target.worlds.includes('sim') && isSystem(target));
+  return canBeSimulated ? ' To simulate the service instead, add `-w sim`.' : '';
 }
 
 /** Continues the hint of a selection that runs only in the simulator. */
@@ -57,13 +51,17 @@ interface Request {
   readonly chosen: readonly SelectedPattern[];
   /** The value of `--nodes`. */
   readonly nodes?: number | undefined;
+  /** That of a stored run. If it did without an image, so does its replay. */
+  readonly recorded?: Provenance | undefined;
 }
 
 /** @throws HarnessError if the only target cannot be simulated */
 export async function prepareServices(
   { stderr }: Context,
-  { chosen, nodes }: Request,
+  { chosen, nodes, recorded }: Request,
 ): Promise<Simulation & Pick<Request, 'chosen'>> {
+  const emptyRoots = recorded?.variables?.[emptyRootVariable];
+  if (emptyRoots !== undefined) process.env[emptyRootVariable] = emptyRoots;
   const servers: Record<string, string> = {};
   const provenances: Record<string, Provenance> = {};
   const prepared = await prepareEach(chosen, async (target, own) => {
@@ -72,10 +70,16 @@ export async function prepareServices(
     const { prepareService, provenanceOf } = await import('../../harness/worlds/sim/services/world.ts');
     overwrite(stderr, `Preparing the servers of ${name}`);
     const count = nodes ?? defaultNodes;
-    const { versions, differences } = await prepareService(target, variant, count).finally(() => overwrite(stderr, ''));
+    const progress = (text: string): void => {
+      overwrite(stderr, '');
+      stderr.write(`${text}\n`);
+    };
+    const { versions, differences } = await prepareService(target, variant, count, { progress }).finally(() =>
+      overwrite(stderr, ''),
+    );
     for (const [id, version] of Object.entries(versions)) servers[`${name}: ${id}`] = version;
     for (const difference of differences) stderr.write(`${name}, ${difference}\n`);
-    provenances[name] = provenanceOf({ target, variant, roles: target.roles(count) });
+    provenances[name] = await provenanceOf({ target, variant, roles: target.roles(count) });
   });
   return { chosen: prepared, servers, provenances };
 }

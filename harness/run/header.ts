@@ -23,7 +23,8 @@ export async function prepareHeader(config: RunConfig, workload: Workload, plan:
   const faults = load?.recoverWithin === undefined ? schedule : schedule.map(withoutRotation);
   validateFaults(faults, registries.nemeses, { roles, helpers, stubRoutes: target.system?.stubs });
   if (header.programs === true) {
-    return { ...header, ...(await import('../worlds/sim/services/world.ts')).provenanceOf({ target, variant, roles }) };
+    const { provenanceOf } = await import('../worlds/sim/services/world.ts');
+    return { ...header, ...(await provenanceOf({ target, variant, roles })) };
   }
   return { ...header, ...(await createWorld?.provenance?.({ target, variant, roles, schedule })) };
 }

@@ -31,7 +31,7 @@ const oneOf = (...values: readonly unknown[]): Rule => ({
 
 const rules: Readonly<Record<keyof ServiceProgram, Rule>> = {
   entry: path,
-  server: oneOf('postgres', 'redis'),
+  server: oneOf('postgres', 'redis', 'linux'),
   args: texts,
   environment: {
     expected: 'an object of strings',
@@ -84,6 +84,12 @@ function validate(owner: string, program: ServiceProgram, hasContainers: boolean
     const hint = 'Remove it: the simulator takes this from the settings of the container.';
     throw mistake(`${owner} has \`${layoutKey}\`, which is only for a service without containers.`, hint);
   }
+  if (!hasContainers && program.server === 'linux') {
+    throw mistake(
+      `${owner} has \`server: 'linux'\`, which runs the command of a container.`,
+      'Add `container`, or a Compose file.',
+    );
+  }
   if (!hasContainers && (program.entry ?? program.server) === undefined) {
     throw mistake(`${owner} does not say what to run.`, "Add `entry: './main.js'` or `server: 'postgres'`.");
   }
@@ -105,7 +111,7 @@ export function layoutOfPrograms(
     return count === 1 ? [name] : Array.from({ length: count }, (_, index) => `${name}-${index + 1}`);
   };
   const portsOf = ({ ports, server }: ServiceProgram): readonly number[] =>
-    ports ?? (server === undefined ? [] : [standardPorts[server]]);
+    ports ?? (server === undefined || server === 'linux' ? [] : [standardPorts[server]]);
   const containers = new Map<NodeId, SystemContainer>();
   for (const [name, program] of Object.entries(programs)) {
     const { after = [], once, restart = 'no' } = program;

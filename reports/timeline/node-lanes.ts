@@ -1,4 +1,5 @@
 /** The lanes of a timeline that show what each node was: leader, down, paused, or in a state of its own. */
+import { unsimulatedNote } from '../../harness/core/faults/malfunction.ts';
 import { deathsOf } from '../../harness/core/measure/deaths.ts';
 import { stubNotes } from '../../harness/core/model/stack/stub.ts';
 import {
@@ -38,6 +39,7 @@ export const markLabel = ({ kind, name = kind, data }: NodeEvent): string =>
 const notesOfHarness: readonly (string | undefined)[] = [
   assembledNote,
   substitutionNote,
+  unsimulatedNote,
   stubNotes.start,
   stubNotes.end,
 ];

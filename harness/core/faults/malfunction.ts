@@ -1,6 +1,6 @@
 /**
  * A malfunction is an injection, a heal or a restart that failed through pitchpole, its fault agent or the engine. It may leave the
- * system in any state, so no violation after it counts.
+ * system in any state, so no violation after it counts. Neither does one after a program has asked for something that the simulator lacks.
  */
 
 import { formatDuration } from '../measure/format.ts';
@@ -10,6 +10,17 @@ import { defined } from '../util/defined.ts';
 
 /** Its time is the start of what failed, and its data says how. */
 export const malfunctionNote = 'malfunction';
+
+/** Its data is what the simulator lacks, such as "the system call `inotify_init1`". */
+export const unsimulatedNote = 'not-simulated';
+
+/** Says what the nodes have asked the simulator for in vain, if anything. */
+export function describeUnsimulated({ events }: History): string | undefined {
+  const notes = events.filter(({ kind, name }) => kind === 'note' && name === unsimulatedNote);
+  const listOf = (items: readonly unknown[]): string => [...new Set(items)].sort().join(', ');
+  if (notes.length === 0) return undefined;
+  return `the simulator lacks ${listOf(notes.map(({ data }) => data))}, which ${listOf(notes.map(({ node }) => node))} asked for`;
+}
 
 export const firstMalfunction = ({ events }: History): NodeEvent | undefined =>
   events.find(({ kind, name }) => kind === 'note' && name === malfunctionNote);
@@ -23,8 +34,14 @@ export function excludingMalfunction(
   check: (history: History) => readonly Verdict[],
 ): readonly Verdict[] {
   const verdicts = check(history);
-  const malfunction = firstMalfunction(history);
+  const malfunction = history.events.find(
+    ({ kind, name }) => kind === 'note' && (name === malfunctionNote || name === unsimulatedNote),
+  );
   if (malfunction === undefined || verdicts.every(({ valid }) => valid !== 'invalid')) return verdicts;
+  const cause =
+    malfunction.name === malfunctionNote
+      ? 'a failure of pitchpole or Docker may explain it'
+      : `${describeUnsimulated(history)} (check with \`-w docker\`)`;
   const before = historyBefore(malfunction, history);
   // This alone is not enough: to a checker, a history that ends early may seem to lack a delivery or a recovery.
   const earlier = check(before).flatMap(({ anomalies }) => anomalies.map(identityOf));
@@ -41,10 +58,7 @@ export function excludingMalfunction(
     if (first === undefined)
       return {
         ...verdict,
-        ...unknown(
-          verdict.checker,
-          `not counted, because a failure of pitchpole or Docker may explain it: ${verdict.summary}`,
-        ),
+        ...unknown(verdict.checker, `not counted, because ${cause}: ${verdict.summary}`),
       };
     return anomalies.length === verdict.anomalies.length ? verdict : { ...verdict, anomalies, summary: first.because };
   });

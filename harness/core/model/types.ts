@@ -345,9 +345,16 @@ export interface UsedImage {
   readonly origin?: string;
 }
 
+/** The `id` of an image in whose place a simulated static program had an empty root. */
+export const emptyRootId = 'empty root';
+/** Names such images, separated by commas, so that a replay leaves them out too. */
+export const emptyRootVariable = 'PITCHPOLE_EMPTY_ROOT';
+
 /** What a real system was started from, apart from the project's files. Absent in older histories and results. */
 export interface Provenance {
   readonly images?: readonly UsedImage[];
+  /** Set if the simulator ran Linux programs. A mount's `name` is its path in the container, and its `id` a digest of its files. */
+  readonly linux?: { readonly mounts: readonly UsedImage[]; readonly cpuFeatures: string };
   /** The environment variables that the Compose files or the config file read, except secrets. */
   readonly variables?: Readonly<Record<string, string>>;
   /** The names of the variables that hold secrets. Their values are never recorded. */

@@ -117,6 +117,8 @@ async function shrinkRun(
   original: RunResult | undefined,
 ): Promise<ShrunkRun | undefined> {
   if (original?.history === undefined) return undefined;
+  // Any edit changes all later turns of a Linux program's threads, so a shorter script hardly ever fails.
+  if (original.history.header.linux !== undefined) return undefined;
   const hasSequence = original.verdicts
     .flatMap(({ anomalies }) => anomalies)
     .some(({ reproduction, episode }) => reproduction !== undefined && episode === undefined);

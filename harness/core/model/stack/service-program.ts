@@ -1,11 +1,14 @@
 /** What runs in place of a service's container in the simulator. */
 
-/** A Node.js program or a database server. Give either `entry` or `server`. */
+/** A Node.js program, a database server or a container's own Linux program. Give at most one of `entry` and `server`. */
 export interface ServiceProgram {
   /** The Node.js file to run: CommonJS, an ES module or TypeScript. A string is relative to the working directory. */
   readonly entry?: string | URL;
-  /** Run this machine's own `postgres`, or its `redis-server` or `valkey-server`, in simulated time. */
-  readonly server?: 'postgres' | 'redis';
+  /**
+   * Run this machine's own `postgres`, or its `redis-server` or `valkey-server`, in simulated time. `linux` runs the container's
+   * command from its image, which is the default for all but those servers and Node.js.
+   */
+  readonly server?: 'postgres' | 'redis' | 'linux';
   /** The arguments after the entry file or the server's name. Default: those in the container's command. */
   readonly args?: readonly string[];
   /** Variables in addition to the container's. A server reads those of its official image, such as `POSTGRES_DB`. */
@@ -14,7 +17,7 @@ export interface ServiceProgram {
   readonly workingFolder?: string | URL;
   /** Packages whose native addons may run, besides `bcrypt` and `argon2`. An addon must only compute: no files, network, clock or randomness. */
   readonly addons?: readonly string[];
-  /** Compose keys that cannot be simulated and that the simulator may leave out, such as `mem_limit`. */
+  /** Compose keys and system calls that cannot be simulated and that the program works without, such as `mem_limit` or `inotify_init1`. */
   readonly ignore?: readonly string[];
   /** Without containers: the TCP ports that it listens on. Clients use the first. Default: none, or the server's standard port. */
   readonly ports?: readonly number[];

@@ -3,13 +3,14 @@
  * `harness/worlds/docker/world.ts`, so the same tests, checkers and reports apply.
  */
 
+import { describeUnsimulated } from '../../../core/faults/malfunction.ts';
 import { formatDuration } from '../../../core/measure/format.ts';
 import { seconds } from '../../../core/model/define.ts';
 import { closedAddress } from '../../../core/model/stack/closed-address.ts';
 import { assembledNote, type NodeId } from '../../../core/model/types.ts';
 import type { World, WorldOptions } from '../../../core/model/world.ts';
 import { defined } from '../../../core/util/defined.ts';
-import { assert, HarnessError } from '../../../core/util/errors.ts';
+import { assert, HarnessError, Refusal } from '../../../core/util/errors.ts';
 import { checkStartOrder } from '../../common/helpers.ts';
 import { checkAlive, startAll, untilAssembled } from '../../common/start-up/start-up.ts';
 import type { StubServer } from '../../common/stubs/server.ts';
@@ -78,7 +79,7 @@ export async function createProgramWorld(
     proof = await clients.complete(() => boot(options, { services, clients, tasks }, connection));
   } catch (error) {
     await close().catch(() => {});
-    throw error;
+    throw withUnsimulated(error, options);
   } finally {
     options.signal?.removeEventListener('abort', interrupt);
   }
@@ -102,7 +103,7 @@ export async function createProgramWorld(
     at: (time, action) => clients.after(time - clients.now(), action),
     connection,
     async run(finished) {
-      await loop.run(finished);
+      await loop.run(finished).catch((error: unknown) => Promise.reject(withUnsimulated(error, options)));
       calls?.finish();
       stubs?.finish();
     },
@@ -110,6 +111,25 @@ export async function createProgramWorld(
     programEvents: () => loop.events,
     close,
   };
+}
+
+/** A program that does not come up may lack something here that it has on containers. */
+function withUnsimulated(error: unknown, { recorder }: WorldOptions): unknown {
+  const gaps = describeUnsimulated(recorder.soFar());
+  if (
+    gaps === undefined ||
+    !(error instanceof HarnessError) ||
+    error instanceof Refusal ||
+    error.code === 'interrupted'
+  )
+    return error;
+  const message = `The run could not go on, and ${gaps}. ${error.message}`;
+  return new HarnessError({
+    code: 'broken',
+    message,
+    hint: 'Run the test on containers, with `-w docker`.',
+    cause: error,
+  });
 }
 
 /** Returns the evidence that the nodes have formed a cluster, if the system gives any. */

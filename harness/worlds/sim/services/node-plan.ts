@@ -68,6 +68,19 @@ export function nodePlanOf(service: string, container: SystemContainer, program:
   };
 }
 
+/** Whether a container runs Node.js. One that only seems meant to counts too, so that it is told what is in the way. */
+export function isNodeService(service: string, container: SystemContainer): boolean {
+  const stage = container.build && readDockerfile(container.build);
+  // Nothing can run from a broken build, and `nodePlanOf` says what is wrong with it.
+  if (container.build !== undefined && stage === undefined) return true;
+  const { words, steps, settings } = startOf(service, container, stage);
+  if (!(steps instanceof HarnessError) || nodeCommand.test(words[0] ?? '')) return true;
+  const hasProject = stage !== undefined || isHostFile(join(settings.root, 'package.json'));
+  return isNodeImage(stage?.base ?? container.image) && (hasProject || words.length === 0);
+}
+
+const nodeCommand = /(?:^|\/)(?:node|npm|npx|yarn|pnpm|tsx|ts-node)$/;
+
 function whyNotBuilt(build: ImageBuild, stage: BuildStage | undefined): string | undefined {
   const { context, dockerfile = 'Dockerfile', inline, target } = build;
   // The address may have a token.
@@ -123,13 +136,8 @@ function startOf(service: string, container: SystemContainer, stage: BuildStage 
   } catch (error) {
     if (error instanceof HarnessError) return { words, place, settings, steps: error };
     if (!(error instanceof UnknownProgram)) throw error;
-    const reason =
-      build === undefined && !isOfNode && words[0] !== 'node'
-        ? `the image \`${imageName}\` is not known to be Node.js, PostgreSQL or Redis`
-        : words.length === 0
-          ? 'it has no command'
-          : `its command \`${words.join(' ')}\` ${error.message}`;
-    const hint = `${nameTheEntry(service)} Any other program needs containers (\`-w docker\`), or a stand-in written in Node.js.`;
+    const reason = words.length === 0 ? 'it has no command' : `its command \`${words.join(' ')}\` ${error.message}`;
+    const hint = `${nameTheEntry(service)} To run the command from its image instead, give it \`{ server: 'linux' }\` there.`;
     return { words, place, settings, steps: refusal(reason, hint) };
   }
 }

@@ -41,7 +41,7 @@ function plans(containers: Record<string, Settings>, programs: Record<string, Se
 }
 
 const plan = (container: Settings, program: ServiceProgram = {}) =>
-  plans({ api: container }, { api: program }).api as ProgramPlan;
+  plans({ api: container }, { api: program }).api as ProgramPlan & { options?: unknown };
 const built = (inline: string, more: Settings = {}): Settings => ({ build: { context: app, inline }, ...more });
 
 function refusalOf(attempt: () => unknown): string {
@@ -119,11 +119,21 @@ test.each([
   expect(found.options).toMatchObject({ args: ['-c', 'fsync=off'], mounts: { '/docker-entrypoint-initdb.d': app } });
 });
 
+test.each<[Settings, ServiceProgram]>([
+  [{ image: 'bitnami/redis', user: '1001' }, {}],
+  [built('FROM python\nCMD ["python", "app.py"]'), {}],
+  [{ image: 'node:lts-slim', command: ['/app/server'] }, {}],
+  [{ image: 'redis' }, { server: 'linux' }],
+])('any other container runs its own Linux program (%#)', (container, program) => {
+  expect(plan(container, { ...program, ignore: ['inotify_init1'] })).toMatchObject({
+    kind: 'linux',
+    ignoredCalls: ['inotify_init1'],
+  });
+  expect(refusalOf(() => plan(container, { ...program, args: [] }))).toContain('`args` does not apply');
+});
+
 describe('a refusal', () => {
   test.each<[string, Settings]>([
-    ['the image `nginx:1` is not known', { image: 'nginx:1' }],
-    ['the image `bitnami/redis` is not known', { image: 'bitnami/redis' }],
-    ['`python app.py` starts `python`, which is no Node.js program', built('FROM python\nCMD ["python", "app.py"]')],
     ['`node api.js | tee log` needs a real shell', built(simple, { command: ['npm', 'run', 'logged'] })],
     [
       'line 3 of `/srv/start.sh`, `if true; then`, needs a real shell',
@@ -149,8 +159,8 @@ describe('a refusal', () => {
 
   test('names each service once', () => {
     const writer = built(simple, { mounts: [{ volume: 'uploads', to: '/uploads' }] });
-    expect(refusalOf(() => plans({ 'api-1': writer, 'api-2': writer, db: { image: 'mysql' } }))).toMatch(
-      /^`shop` cannot be simulated: in `api`, `volumes` would have no effect; in `db`, the image `mysql` [^;]*$/,
+    expect(refusalOf(() => plans({ 'api-1': writer, 'api-2': writer, db: { image: 'mysql', cpus: 1 } }))).toMatch(
+      /^`shop` cannot be simulated: in `api`, `volumes` would have no effect; in `db`, `cpus` [^;]*$/,
     );
   });
 

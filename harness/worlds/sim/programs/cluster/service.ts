@@ -1,5 +1,6 @@
 /** A program in place of a container: its restart policy, its readiness, and what the history records of its life. */
 import { constants } from 'node:os';
+import { unsimulatedNote } from '../../../../core/faults/malfunction.ts';
 import { type NodeId, substitutionNote } from '../../../../core/model/types.ts';
 import type { WorldOptions } from '../../../../core/model/world.ts';
 import { errorMessage } from '../../../../core/util/errors.ts';
@@ -72,6 +73,12 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
     host.restart();
   };
 
+  const noteOnce = (name: string, text: string): void => {
+    if (substitutions.has(text) || (name === substitutionNote && substitutions.size >= maxSubstitutions)) return;
+    substitutions.add(text);
+    recorder.event({ at: clients.now(), node: id, kind: 'note', name, data: logs.mask(text) });
+  };
+
   const host = kernel.addHost({
     id,
     program,
@@ -83,10 +90,10 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
         lines++;
         logs.write(id, line);
       },
-      substituted(text) {
-        if (substitutions.has(text) || substitutions.size >= maxSubstitutions) return;
-        substitutions.add(text);
-        recorder.event({ at: clients.now(), node: id, kind: 'note', name: substitutionNote, data: logs.mask(text) });
+      substituted: (text) => noteOnce(substitutionNote, text),
+      lacked(what) {
+        noteOnce(unsimulatedNote, what);
+        noteOnce(substitutionNote, `${what} was not available`);
       },
       changed(kind) {
         if (kind === 'started') [recentLines, startedAt] = [[], scheduler.now];

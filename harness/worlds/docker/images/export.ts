@@ -1,0 +1,59 @@
+/** Gets the settings and the files of an image from the engine, for the simulator. */
+import { randomBytes } from 'node:crypto';
+import type { ImageInspectInfo } from 'dockerode';
+import type { SystemContainer } from '../../../core/model/stack/container.ts';
+import type { System } from '../../../core/model/target.ts';
+import { connectEngine, ignoreIfGone, ownerLabel, requireEngine, runLabel } from '../engine/engine.ts';
+import { owner } from '../engine/owner.ts';
+import { sweep } from '../engine/sweep.ts';
+import { buildImages } from './compose-build.ts';
+import type { ImageOptions } from './pull.ts';
+import { resolveImage } from './resolve.ts';
+
+export interface ExportableImage {
+  readonly details: ImageInspectInfo;
+  /** Gives `read` the whole file system as a tar archive. */
+  exportTo(read: (archive: NodeJS.ReadableStream) => Promise<void>): Promise<void>;
+}
+
+export type ImageRequest = Omit<ImageOptions, 'engine'>;
+
+const sweepLimitMs = 3000;
+
+/**
+ * Builds or pulls the container's image if necessary.
+ *
+ * @throws HarnessError `missing` without an engine or without the image
+ */
+export async function openImage(
+  system: System | undefined,
+  container: SystemContainer,
+  request: ImageRequest,
+): Promise<ExportableImage> {
+  const engine = connectEngine();
+  await requireEngine(engine);
+  await buildImages([container], { ...request, engine });
+  const { reference } = await resolveImage(system, container.image, { ...request, engine }, container);
+  const details = await engine.getImage(reference).inspect();
+  return {
+    details,
+    async exportTo(read) {
+      request.progress?.(`unpacking ${container.image} into the cache`);
+      // An export that was killed has left its container.
+      await sweep(engine, sweepLimitMs);
+      const Labels = { [runLabel]: randomBytes(4).toString('hex'), [ownerLabel]: owner() };
+      // The engine joins the layers. The container is never started.
+      const created = await engine.createContainer({
+        Image: details.Id,
+        Cmd: ['none'],
+        Labels,
+        HostConfig: { NetworkMode: 'none' },
+      });
+      try {
+        await read(await created.export());
+      } finally {
+        await ignoreIfGone(created.remove({ v: true }));
+      }
+    },
+  };
+}

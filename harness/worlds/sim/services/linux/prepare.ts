@@ -1,0 +1,159 @@
+/** Prepares the Linux programs of a service: their images, their mounts, and what a replay must know about them. */
+import { existsSync } from 'node:fs';
+import type { Mount, SystemContainer } from '../../../../core/model/stack/container.ts';
+import type { System } from '../../../../core/model/target.ts';
+import {
+  emptyRootId,
+  emptyRootVariable,
+  type NodeId,
+  type Provenance,
+  type UsedImage,
+} from '../../../../core/model/types.ts';
+import { defined } from '../../../../core/util/defined.ts';
+import { errorMessage, HarnessError } from '../../../../core/util/errors.ts';
+import type { ImageRequest } from '../../../docker/images/export.ts';
+import { completeMounts, normalFolder } from '../../../docker/storage/mounts.ts';
+import { openHost } from '../../linux/host.ts';
+import { type HostLayer, hostLayer } from '../../linux/image/host-layer.ts';
+import { layerOf, textEntry } from '../../linux/image/layer.ts';
+import type { LayerMount, LinuxOptions } from '../../linux/options.ts';
+import { linuxProgram } from '../../linux/program.ts';
+import type { DeployedProgram } from '../../programs/deployment.ts';
+import { mountSource } from '../mounts.ts';
+import type { LinuxPlan } from '../plan.ts';
+import { refusal } from '../refusal.ts';
+import { needsNoImage, type Root, rootOf } from './root.ts';
+import { linuxOptionsOf } from './settings.ts';
+
+export type { ImageRequest };
+
+export interface LinuxPrograms {
+  readonly provenance: Provenance;
+  /** How the run differs from one on containers, one sentence each. */
+  readonly notices: readonly string[];
+  deploy(id: NodeId): Promise<DeployedProgram>;
+}
+
+interface Prepared {
+  readonly container: SystemContainer;
+  readonly root: Root;
+  readonly options: LinuxOptions;
+}
+
+/** @throws HarnessError if this machine cannot run them, or an image or a mount is missing */
+export async function prepareLinux(
+  system: System | undefined,
+  plans: ReadonlyMap<NodeId, LinuxPlan>,
+  request: ImageRequest,
+): Promise<LinuxPrograms> {
+  const { cpuFeatures, masksCpu } = await openHost();
+  const roots = new Map<string, Root>();
+  const sources = new Map<string, HostLayer>();
+  const prepared = new Map<NodeId, Prepared>();
+  for (const [id, plan] of plans) {
+    const root = roots.get(plan.container.image) ?? (await rootOf(system, plan.container, request));
+    roots.set(plan.container.image, root);
+    const container = completeMounts(id, plan.container, Object.keys(root.config.Volumes ?? {}));
+    const mounts: LayerMount[] = [{ at: '/', layer: root.layer, isReadOnly: false }];
+    for (const mount of container.mounts ?? []) mounts.push(await layerMountOf(mount, mounts, sources));
+    if (root.whyEmpty !== undefined && !needsNoImage(container, mounts)) {
+      const { code, message, hint } = root.whyEmpty;
+      throw new HarnessError({
+        code,
+        hint,
+        message: `${id} needs its image in the simulator too, because its command is no mounted static program. ${message}`,
+      });
+    }
+    prepared.set(id, {
+      container,
+      root,
+      options: { ...linuxOptionsOf(container, root.config, mounts), ignoredCalls: plan.ignoredCalls },
+    });
+  }
+
+  const images = grouped(prepared, ({ container, root }) => [[container.image, root.id]]);
+  const mounts = grouped(prepared, ({ options }) =>
+    options.mounts.flatMap(({ at, layer }) => ('digest' in layer ? [[at, `${layer.digest}`] as const] : [])),
+  );
+  const absent = images.filter(({ id }) => id === emptyRootId);
+  const notices = absent.map(
+    ({ name, containers }) =>
+      `${containers.join(', ')}: An empty root takes the place of the image, whose files, variables and entry point do not apply. ${roots.get(name)?.whyEmpty?.message}`,
+  );
+  if (!masksCpu)
+    notices.push('this processor cannot hide its features, so a run may replay exactly only on the same model.');
+  return {
+    provenance: {
+      images,
+      linux: { mounts, cpuFeatures },
+      ...(absent.length > 0 && { variables: { [emptyRootVariable]: absent.map(({ name }) => name).join(',') } }),
+    },
+    notices,
+    deploy: (id) => deploy(prepared.get(id) as Prepared),
+  };
+}
+
+async function deploy({ container, root, options }: Prepared): Promise<DeployedProgram> {
+  const program = await linuxProgram(options);
+  const { environment, command, healthCheck } = options;
+  return {
+    program,
+    settings: {
+      ...container,
+      environment,
+      command,
+      ...defined({ stopSignal: container.stopSignal ?? root.config.StopSignal }),
+    },
+    ...(healthCheck !== undefined && { isHealthy: program.isHealthy }),
+  };
+}
+
+async function layerMountOf(
+  mount: Mount,
+  [root]: readonly LayerMount[],
+  sources: Map<string, HostLayer>,
+): Promise<LayerMount> {
+  const at = normalFolder(mount.to);
+  const isReadOnly = !(mount.writable ?? !('from' in mount));
+  if ('content' in mount) {
+    const entry = { ...textEntry(mount.content, mount.mode ?? 0o444), ...defined({ uid: mount.uid, gid: mount.gid }) };
+    return { at, isReadOnly, layer: layerOf({ '/': entry }) };
+  }
+  // A new volume starts with the image's files.
+  if ('volume' in mount && mount.noCopy !== true && root !== undefined) {
+    const inImage = (path: string): string => normalFolder(`${at}${path}`);
+    return {
+      at,
+      isReadOnly,
+      layer: { find: (path) => root.layer.find(inImage(path)), list: (path) => root.layer.list(inImage(path)) },
+    };
+  }
+  const source = mountSource(mount);
+  if (source === undefined || !existsSync(source)) return { at, isReadOnly, layer: layerOf({}) };
+  const layer =
+    sources.get(source) ??
+    (await hostLayer(source).catch((error: unknown) => {
+      if (error instanceof HarnessError) throw error;
+      throw refusal(
+        `The mount at ${at} cannot be read: ${errorMessage(error)}.`,
+        'Make its files readable, or mount less.',
+      );
+    }));
+  sources.set(source, layer);
+  return { at, isReadOnly, layer };
+}
+
+/** Lists each pair of a name and a digest once, with the containers that have it. */
+function grouped(
+  prepared: ReadonlyMap<NodeId, Prepared>,
+  pairsOf: (one: Prepared) => readonly (readonly [string, string])[],
+): UsedImage[] {
+  const all = new Map<string, UsedImage>();
+  for (const [container, one] of prepared) {
+    for (const [name, id] of pairsOf(one)) {
+      const key = `${name} ${id}`;
+      all.set(key, { name, id, containers: [...(all.get(key)?.containers ?? []), container].sort() });
+    }
+  }
+  return [...all.values()];
+}
