@@ -1,7 +1,14 @@
 /** Prints an error as one line: what is wrong, then what to do. PITCHPOLE_DEBUG adds the stack trace. */
 import { CommanderError } from 'commander';
 import type { Context } from '../../controller/context.ts';
-import { errorMessage, exitCodes, HarnessError, isDiskFull } from '../../harness/core/util/errors.ts';
+import {
+  errorMessage,
+  exitCodes,
+  HarnessError,
+  inconclusiveExitCode,
+  isDiskFull,
+  SimulationGap,
+} from '../../harness/core/util/errors.ts';
 
 /** Prints the error and returns the exit code. */
 export function reportError(error: unknown, { stderr, variables }: Pick<Context, 'stderr' | 'variables'>): number {
@@ -10,7 +17,7 @@ export function reportError(error: unknown, { stderr, variables }: Pick<Context,
   const { code, message, hint } = describe(error);
   if (message !== '') stderr.write(`pitchpole: ${message} ${hint}\n`);
   if (variables.PITCHPOLE_DEBUG) stderr.write(`${stackOf(error)}\n`);
-  return exitCodes[code];
+  return error instanceof SimulationGap ? inconclusiveExitCode : exitCodes[code];
 }
 
 function describe(error: unknown): Pick<HarnessError, 'code' | 'message' | 'hint'> {

@@ -30,6 +30,9 @@ export function exitCodeOfSuite(
   if (findings.some(hasUnacceptedDoubt)) return inconclusiveExitCode;
   if (failOn === 'partial' && findings.some(isPartial)) return inconclusiveExitCode;
   if (outcome !== 'INCONCLUSIVE') return 0;
+  // One such run may have had a violation that a missing system call keeps from counting.
+  if (done.some((one) => one.outcome === 'INCONCLUSIVE' && one.provenance?.linux !== undefined))
+    return inconclusiveExitCode;
   const isOpen = done.some(({ target, tests }) => tests.some((result) => isUndecided(result, target)));
   return failOn !== undefined || isOpen ? inconclusiveExitCode : 0;
 }

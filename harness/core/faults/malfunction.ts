@@ -38,10 +38,7 @@ export function excludingMalfunction(
     ({ kind, name }) => kind === 'note' && (name === malfunctionNote || name === unsimulatedNote),
   );
   if (malfunction === undefined || verdicts.every(({ valid }) => valid !== 'invalid')) return verdicts;
-  const cause =
-    malfunction.name === malfunctionNote
-      ? 'a failure of pitchpole or Docker may explain it'
-      : `${describeUnsimulated(history)} (check with \`-w docker\`)`;
+  const cause = malfunction.name === malfunctionNote ? 'a failure of pitchpole or Docker' : 'a gap of the simulator';
   const before = historyBefore(malfunction, history);
   // This alone is not enough: to a checker, a history that ends early may seem to lack a delivery or a recovery.
   const earlier = check(before).flatMap(({ anomalies }) => anomalies.map(identityOf));
@@ -58,7 +55,7 @@ export function excludingMalfunction(
     if (first === undefined)
       return {
         ...verdict,
-        ...unknown(verdict.checker, `not counted, because ${cause}: ${verdict.summary}`),
+        ...unknown(verdict.checker, `not counted, because ${cause} may explain it: ${verdict.summary}`),
       };
     return anomalies.length === verdict.anomalies.length ? verdict : { ...verdict, anomalies, summary: first.because };
   });

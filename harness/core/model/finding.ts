@@ -177,6 +177,8 @@ export interface RunError {
   readonly message: string;
   /** A stall of the host ended a scenario, which is then inconclusive. */
   readonly isStall?: true;
+  /** Something that the simulator lacks may have ended the run. That is inconclusive too. */
+  readonly isUnsimulated?: true;
   /** The run that threw it, if a seed reproduces it. */
   readonly run?: RunId;
 }

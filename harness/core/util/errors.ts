@@ -52,6 +52,13 @@ export class Refusal extends HarnessError {
 /** A service or one of its programs needs something that the simulator lacks. */
 export class SimulationRefusal extends Refusal {}
 
+/** A run could not go on, and something that the simulator lacks may be the cause. Its test is inconclusive. */
+export class SimulationGap extends HarnessError {
+  constructor(message: string) {
+    super({ code: 'broken', message, hint: 'Run the test on containers, with `-w docker`.' });
+  }
+}
+
 /** The host stalled for so long that a run was lost. */
 export class HostOverload extends HarnessError {}
 

@@ -1,4 +1,9 @@
-import { describeMalfunction, excludingMalfunction, firstMalfunction } from '../../core/faults/malfunction.ts';
+import {
+  describeMalfunction,
+  describeUnsimulated,
+  excludingMalfunction,
+  firstMalfunction,
+} from '../../core/faults/malfunction.ts';
 import { whyNoTraffic } from '../../core/faults/traffic.ts';
 import { faultPairsOf } from '../../core/matrix/fault-coverage.ts';
 import { isApplication } from '../../core/measure/application.ts';
@@ -45,6 +50,11 @@ export function check(
   const problems = [...inconclusiveReasons, ...crashesOf(decisive, scenario), ...cleanupErrors];
   const malfunction = firstMalfunction(decisive);
   if (malfunction !== undefined) problems.unshift(describeMalfunction(malfunction));
+  const unsimulated = describeUnsimulated(decisive);
+  const undecided = checked.verdicts.find(({ valid }) => valid === 'unknown');
+  // As a problem, it is not outvoted by the seeds that pass.
+  if (unsimulated !== undefined && undecided !== undefined)
+    problems.unshift(`${unsimulated}, so check this with \`-w docker\`: ${undecided.summary}`);
   const { noFault, gaps } = untestedIn(history, config, clientNodes);
   const endedEarly = interrupted || stoppedAt !== undefined;
   const tooLittle = noFault ?? (endedEarly ? undefined : whyTooLittle(config, { history, ...checked, isExhausted }));

@@ -82,7 +82,8 @@ function* problems(test: Test, runs: Runs, circumstances: Circumstances): Iterab
       ? `on seed ${runName(first)}`
       : `on ${all.length} of ${countOf(tried, circumstances)} (first: ${runName(first)})`;
   if (error !== undefined) {
-    yield { outcome: error.isStall ? 'INCONCLUSIVE' : 'ERROR', because: error.message, ...defined({ run: error.run }) };
+    const outcome = error.isStall || error.isUnsimulated ? 'INCONCLUSIVE' : 'ERROR';
+    yield { outcome, because: error.message, ...defined({ run: error.run }) };
   }
   const failure = firstUnaccepted(failed, circumstances.known);
   if (failure !== undefined) {

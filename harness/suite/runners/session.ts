@@ -68,7 +68,7 @@ export async function attempt(session: Session, task: Task, pool = session.pool)
     if (result.kind !== 'crash') return result;
     if (result.refused !== undefined && session.options.mayRefuse) throw new HarnessError(result.refused);
     const { message } = task.kind === 'verify' ? await withLogs(session, result, pool) : result;
-    noteError(session, result.seed, message, result.isRepeatable === true);
+    noteError(session, { ...result, message });
   } catch (error) {
     if (error instanceof HarnessError && session.options.mayRefuse) throw error;
     if (!session.options.signal.aborted) session.options.errors.push({ message: messageWithHint(error) });
@@ -85,15 +85,13 @@ async function withLogs(session: Session, crash: CrashResult, pool: Pool): Promi
   return again.kind === 'crash' ? again : crash;
 }
 
-/** @param isRepeatable the seed reproduces the error */
 function noteError(
   { options, base: { variant } }: Session,
-  seed: number,
-  message: string,
-  isRepeatable: boolean,
+  { seed, message, isRepeatable, isUnsimulated }: Omit<CrashResult, 'kind'>,
 ): void {
   options.errors.push({
     message: `seed ${seedText(seed)}: ${message}`,
+    ...(isUnsimulated && { isUnsimulated }),
     ...(isRepeatable && { run: { variant, seed } }),
   });
 }
@@ -120,7 +118,7 @@ export async function record(
   const task = { ...session.base, ...options, seed, ...defined({ schedule }), ...logsOf(session, name) };
   const result = await attempt(session, { kind: 'record', ...task }, pool);
   if (result?.kind !== 'record') return undefined;
-  if (result.differs !== undefined) noteError(session, seed, result.differs, true);
+  if (result.differs !== undefined) noteError(session, { seed, message: result.differs, isRepeatable: true });
   return save(session, result.run, name, result.lines);
 }
 

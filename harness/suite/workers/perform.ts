@@ -6,7 +6,7 @@ import type { RunResult, Verified } from '../../core/model/finding.ts';
 import { isSystem } from '../../core/model/target-kinds.ts';
 import { expects, mustPass } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
-import { assert, HarnessError, messageWithHint, Refusal } from '../../core/util/errors.ts';
+import { assert, HarnessError, messageWithHint, Refusal, SimulationGap } from '../../core/util/errors.ts';
 import { seedText } from '../../core/util/random.ts';
 import { firstDifference, firstDifferenceOfService } from '../../run/first-difference.ts';
 import { findTest, type NamedTest, type Registry } from '../../run/registry.ts';
@@ -262,6 +262,7 @@ async function runTest(
     return schedule === undefined ? run : { ...run, schedule };
   } catch (error) {
     const crash = crashOf(plan, messageWithHint(error));
+    if (error instanceof SimulationGap) return { ...crash, isUnsimulated: true };
     const isMissing = error instanceof HarnessError && error.code === 'missing' && isSystem(named.target);
     if (!isMissing && !(error instanceof Refusal) && !isUsageError(error, overrides)) return crash;
     const { code, message, hint } = error as HarnessError;

@@ -140,6 +140,7 @@ export interface CrashResult {
   readonly seed: number;
   /** The seed reproduces the error. */
   readonly isRepeatable?: boolean;
+  readonly isUnsimulated?: true;
   readonly message: string;
   /** Set if no run is possible: one of the user's overrides is invalid, or a program is not installed. */
   readonly refused?: Pick<HarnessError, 'code' | 'message' | 'hint'>;

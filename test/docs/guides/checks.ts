@@ -339,7 +339,11 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
       shows: /episode 3 was played \d+ times? without a violation.*PASS \(partial\)/s,
     },
     { command: 'sh build.sh 3.5.21' },
-    { command: 'npx pitchpole run kv/generated -w sim --seed 1 --seeds 1 --duration 15m', exit: 1, shows: /Stale read/ },
+    {
+      command: 'npx pitchpole run kv/generated -w sim --seed 1 --seeds 1 --duration 15m',
+      exit: 1,
+      shows: /Stale read/,
+    },
   ],
 
   'test-a-mechanism.md': [

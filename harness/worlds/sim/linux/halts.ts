@@ -1,7 +1,7 @@
 /** The reasons for which a Linux program ends a run. None of them is a verdict on the program. */
 import { getSystemErrorName } from 'node:util';
 import type { NodeId } from '../../../core/model/types.ts';
-import { HarnessError, SimulationRefusal } from '../../../core/util/errors.ts';
+import { HarnessError, SimulationGap, SimulationRefusal } from '../../../core/util/errors.ts';
 import { hex } from './abi.ts';
 import type { haltReasons } from './link/protocol.ts';
 import { callNames } from './x86-64.ts';
@@ -36,9 +36,8 @@ export function explainHalt(node: NodeId, { reason, call, detail }: Halt): Harne
     case 'shared-memory':
       return concurrent(`it called ${name}, with which processes share their state`);
     case 'spins':
-      return broken(
-        `A thread of ${node} spins without a system call, so simulated time cannot pass. Its last call was ${name}.`,
-        `The simulator waits for at most 10 s of CPU time. ${useContainers}`,
+      return new SimulationGap(
+        `A thread of ${node} spins without a system call, so simulated time cannot pass (limit: 10 s of CPU time). Its last call was ${name}.`,
       );
     case 'fault':
       return broken(

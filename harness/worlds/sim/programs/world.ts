@@ -10,7 +10,7 @@ import { closedAddress } from '../../../core/model/stack/closed-address.ts';
 import { assembledNote, type NodeId } from '../../../core/model/types.ts';
 import type { World, WorldOptions } from '../../../core/model/world.ts';
 import { defined } from '../../../core/util/defined.ts';
-import { assert, HarnessError, Refusal } from '../../../core/util/errors.ts';
+import { assert, HarnessError, Refusal, SimulationGap } from '../../../core/util/errors.ts';
 import { checkStartOrder } from '../../common/helpers.ts';
 import { checkAlive, startAll, untilAssembled } from '../../common/start-up/start-up.ts';
 import type { StubServer } from '../../common/stubs/server.ts';
@@ -123,13 +123,7 @@ function withUnsimulated(error: unknown, { recorder }: WorldOptions): unknown {
     error.code === 'interrupted'
   )
     return error;
-  const message = `The run could not go on, and ${gaps}. ${error.message}`;
-  return new HarnessError({
-    code: 'broken',
-    message,
-    hint: 'Run the test on containers, with `-w docker`.',
-    cause: error,
-  });
+  return new SimulationGap(`The run could not go on, and ${gaps}. ${error.message}`);
 }
 
 /** Returns the evidence that the nodes have formed a cluster, if the system gives any. */
