@@ -12,7 +12,7 @@ import {
   type ServiceInput,
 } from '../../api/index.ts';
 import { type Files, writeProject } from '../../harness/worlds/sim/node/testing/project.ts';
-import { problemsIn } from './simulated.ts';
+import { problemsIn, runsOf } from './simulated.ts';
 
 const promises = { algorithm: 'fixed-window', limit: 3, per: '1s', scope: 'user' } as const;
 
@@ -99,4 +99,13 @@ test('a wrong return type does not compile', () => {
   expectTypeOf({ request: async () => true }).toExtend<RateLimitModule>();
   expectTypeOf({ request: () => ({ allowed: true }) }).not.toExtend<RateLimitModule>();
   expectTypeOf({ acquire: () => 'yes', release() {} }).not.toExtend<LockModule>();
+});
+
+test("a retry of only some server errors is told the list that replaces '5xx'", async () => {
+  const source = `export async function call({ key, dependency }) {
+    return dependency(key).catch((error) => (error.status >= 502 ? dependency(key) : Promise.reject(error)));
+  }`;
+  const contract = retry({ dependency: 'pay', attempts: 2, retriesOn: ['5xx'], usesAllAttempts: true });
+  const [result] = await runsOf(serviceOf({ 'a.mjs': source }, contract), 'generated');
+  expect(JSON.stringify(result?.run.verdicts)).toContain("`retriesOn: ['502', '503', '504']`");
 });

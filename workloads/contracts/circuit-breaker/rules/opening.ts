@@ -6,7 +6,7 @@ import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { itemAt } from '../../../../harness/core/util/asserted.ts';
 import { nameOf } from '../../parts/dependency.ts';
 import { mostCited, usualTime } from '../../parts/guarded/calls.ts';
-import { successesToClose } from '../../parts/guarded/scenario.ts';
+import { narrowerListHint, successesToClose } from '../../parts/guarded/scenario.ts';
 import { limit, type Measurement } from '../../parts/limits.ts';
 import { countWhile } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
@@ -125,11 +125,22 @@ export function opens(promises: Promises): Checker {
         .sort((a, b) => b.value / b.atMost - a.value / a.atMost);
       const seen = `the longest run of failed calls that reached ${nameOf(promises.dependency)} was ${worst?.value}`;
       const measure = (): Measurement[] => (worst === undefined ? [] : [{ ...worst, seen }]);
-      return limit({ promise, atMost: worst?.atMost, unit: 'in a row', anomaly: 'stuck-closed', measure }).check(
-        history,
-      );
+      const rule = limit({ promise, atMost: worst?.atMost, unit: 'in a row', anomaly: 'stuck-closed', measure });
+      const verdict = rule.check(history);
+      const anomalies = verdict.anomalies.map((anomaly) => ({
+        ...anomaly,
+        because: anomaly.because + hintFor(anomaly.operations, rounds, promises),
+      }));
+      return { ...verdict, anomalies };
     },
   };
+}
+
+/** Names a narrower `opensOn`, without the statuses that these calls met. */
+function hintFor(operations: readonly number[], rounds: readonly Round[], { opensOn }: Promises): string {
+  const cited = rounds.flatMap(({ calls }) => calls).filter(({ index }) => operations.includes(index));
+  const outcomes = cited.flatMap(({ requests }) => requests.map(({ outcome }) => outcome));
+  return narrowerListHint('opensOn', opensOn, outcomes);
 }
 
 /** A success between the failures does not reset a rate. */

@@ -22,6 +22,22 @@ export const singleStatuses = ['500', '502', '503', '504'] as const;
 export const includesStatus = (kinds: readonly string[], outcome: StubOutcome | undefined): boolean =>
   isServerError(outcome) && (kinds.includes('5xx') || kinds.includes(String(outcome)));
 
+/**
+ * Says how to promise less, if `'5xx'` has made a service fail. It starts with a space, or is empty.
+ *
+ * @param ignored the outcomes that the service did not treat as failures
+ */
+export function narrowerListHint(
+  promise: string,
+  kinds: readonly string[],
+  ignored: readonly (StubOutcome | undefined)[],
+): string {
+  const statuses = singleStatuses.filter((status) => !ignored.includes(Number(status)));
+  if (!kinds.includes('5xx') || statuses.length === 0 || statuses.length === singleStatuses.length) return '';
+  const narrower = kinds.flatMap((kind) => (kind === '5xx' ? statuses : kind)).map((kind) => `'${kind}'`);
+  return ` '5xx' stands for 500, 502, 503 and 504. If only some count, list those, as in \`${promise}: [${narrower.join(', ')}]\`.`;
+}
+
 export const failureKinds = z
   .array(z.enum(['5xx', 'disconnect', 'timeout', ...singleStatuses]))
   .min(1)

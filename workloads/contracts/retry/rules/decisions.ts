@@ -9,7 +9,7 @@ import { itemAt } from '../../../../harness/core/util/asserted.ts';
 import { groupsOf } from '../../../../harness/core/util/groups.ts';
 import type { Given, Need } from '../../parts/definition.ts';
 import { callsOf, followsSuccesses, slackOf, wasAnswered } from '../../parts/guarded/calls.ts';
-import { breakerOf, hasAny } from '../../parts/guarded/scenario.ts';
+import { breakerOf, hasAny, narrowerListHint } from '../../parts/guarded/scenario.ts';
 import { transitMargin } from '../../parts/limits.ts';
 import { isClientError } from '../../parts/statuses.ts';
 import type { Promises } from '../options.ts';
@@ -83,7 +83,8 @@ const retriesFailures = ({ promises, service }: Given<Promises>): Checker =>
         // Too little time may have been left for a retry.
         if (deadline !== undefined && delay > deadline / 2) return [];
 
-        const breach = `Missing retry: a call gave up after its first request met ${describeFailure(first)} (\`retriesOn\`: promised for '${kind}').`;
+        const hint = narrowerListHint('retriesOn', retriesOn ?? [], [first.outcome]);
+        const breach = `Missing retry: a call gave up after its first request met ${describeFailure(first)} (\`retriesOn\`: promised for '${kind}').${hint}`;
         return [{ at, operations: [index], breach }];
       });
     },
@@ -114,7 +115,8 @@ const usesAllAttempts = (promises: Promises): Checker =>
         // In a stall, an attempt may time out before it is sent.
         if (slack > transitMargin || mayRefuseWait(request, promises) || isNearDeadline(last, promises)) return [];
         const seen = `a call gave up on ${describeFailure(request)} after ${position + 1} of ${attempts} attempts`;
-        const breach = `Missing retry: ${seen} (\`usesAllAttempts\`: promised).`;
+        const hint = position === 0 ? narrowerListHint('retriesOn', retriesOn, [request.outcome]) : '';
+        const breach = `Missing retry: ${seen} (\`usesAllAttempts\`: promised).${hint}`;
         return [{ at, operations: [index], breach }];
       }),
   });
