@@ -1,26 +1,31 @@
 /** Checks that a scenario's steps brought about their situation. Without it, a run without violations proves nothing. */
 import { lineageOf } from '../codec/header.ts';
 import { type Situation, situationNote, untestedNote } from '../model/steps.ts';
+import type { History } from '../model/types.ts';
 import { abstained, type Checker, measured, unknown, type Verdict, valid } from '../model/verdict.ts';
+import { type Concern, concernsOf, decide } from '../test/decide.ts';
 
 const name = 'situation';
 
-export const situation: Checker = {
+/** @param concernsIn finds what is missing from a history whose steps have claimed their situation */
+export const situationWith = (concernsIn: (history: History) => readonly Concern[]): Checker => ({
   name,
-  check({ header, events }) {
-    if (lineageOf(header).script !== undefined) return abstained(name, 'a script has no steps');
-    const note = events.findLast((event) => event.kind === 'note' && event.name === situationNote);
-    const { arose, because } = (note?.data as Situation | undefined) ?? {
-      arose: false,
-      because: 'the run ended first',
-    };
-    if (!arose) return unknown(name, `the situation did not arise: ${because}`);
-    const gaps = events.filter((event) => event.kind === 'note' && event.name === untestedNote);
-    if (gaps.length === 0) return measured(valid(name, `${because}.`));
-    const untested = gaps.map(({ data }) => String(data));
-    return { ...measured(valid(name, `${because}. Partial: ${untested.join('; ')}.`)), untested };
+  check(history) {
+    if (lineageOf(history.header).script !== undefined) return abstained(name, 'a script has no steps');
+    const notes = history.events.filter(({ kind }) => kind === 'note');
+    const ending = notes.findLast((note) => note.name === situationNote)?.data as Situation | undefined;
+    const { arose, because } = ending ?? { arose: false, because: 'the run ended first' };
+    const leftOut = notes.filter((note) => note.name === untestedNote).map(({ data }) => String(data));
+    const { kind, doubts, gaps } = decide(
+      arose ? [...concernsOf('not-tried', leftOut), ...concernsIn(history)] : [{ kind: 'no-evidence', because }],
+    );
+    if (kind === 'inconclusive') return unknown(name, `the situation did not arise: ${doubts.join('; ')}`);
+    if (kind === 'pass') return measured(valid(name, `${because}.`));
+    return { ...measured(valid(name, `${because}. Partial: ${gaps.join('; ')}.`)), untested: gaps };
   },
-};
+});
+
+export const situation: Checker = situationWith(() => []);
 
 /** Why the situation did not arise, or undefined if it did or the run had no steps. */
 export const whyNoSituation = (verdicts: readonly Verdict[]): string | undefined =>

@@ -1,6 +1,6 @@
 /** Turns the plan of a scenario into a test: its steps, the contract's model, and the recovery at its end. */
 
-import { situation } from '../../../../harness/core/measure/situation.ts';
+import { situationWith } from '../../../../harness/core/measure/situation.ts';
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { RecoveryControls } from '../../../../harness/core/model/steps.ts';
 import type { Scenario } from '../../../../harness/core/model/target.ts';
@@ -14,6 +14,7 @@ import { recovered, unrepairedNodes } from '../recovery.ts';
 import { beforePauses } from '../sequences/verdict.ts';
 import { onBusyHost } from '../time/busy-host.ts';
 import { triesCandidates, withValidProposal } from '../unpromised.ts';
+import { missingEvidence } from './evidence.ts';
 import { proving } from './proofs.ts';
 
 export function scenarioOf<Promises extends object>(
@@ -86,6 +87,8 @@ const unprinted = (rule: Checker): Checker => ({
     return verdict;
   },
 });
+
+const situation = situationWith(missingEvidence);
 
 /** These two hold calls back, so another contract's steps may not get their load through. */
 function situationBeside({ contracts }: ContractService, own: string): Checker {

@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest';
+import { type Draft, fault, historyOf, info, ok } from '../../../../checkers/lib/history.fixture.ts';
+import { hookOutcomeNote } from '../../../../harness/core/model/steps.ts';
+import { decide } from '../../../../harness/core/test/decide.ts';
+import { missingEvidence } from './evidence.ts';
+
+const unanswered = (node: string): Draft[] => [20, 30, 40].map((at) => info('write', at, at, at + 1, { node }));
+const answered = (at: number): Draft => ok('write', at, null, at, at + 1, { node: 'n2' });
+
+test.each<[string, string, Draft[]]>([
+  ['clock', 'inconclusive', [answered(0), ...unanswered('n2'), answered(200)]],
+  ['slow', 'inconclusive', unanswered('n1')],
+  ['slow', 'pass', [...unanswered('n2'), answered(50)]],
+  ['partition', 'partial', unanswered('n2')],
+  ['partition', 'pass', unanswered('n1')],
+  ['kill', 'pass', unanswered('n2')],
+])('timeouts under %s at n1: %s (case %#)', (nemesis, kind, operations) => {
+  const faults = [fault(nemesis, ['n1'], 10, 100)];
+  const history = historyOf({ operations, faults, header: { nodes: ['n1', 'n2', 'n3'] } });
+  expect(decide(missingEvidence(history)).kind).toBe(kind);
+});
+
+test('a hook that never succeeds is named', () => {
+  const data = { action: 'trim', type: 'fail' };
+  const history = historyOf({ events: [{ at: 0, node: 'n1', kind: 'note', name: hookOutcomeNote, data }] });
+  expect(missingEvidence(history)).toEqual([{ kind: 'failed-hook', because: expect.stringContaining('trim') }]);
+});

@@ -1,0 +1,65 @@
+/** What every scenario must have seen to work, whatever its steps say. A service that answers nothing breaks no rule about answers. */
+import { counted } from '../../../../harness/core/measure/format.ts';
+import { hasErrorKind } from '../../../../harness/core/measure/outcomes.ts';
+import type { History, NodeId, Operation } from '../../../../harness/core/model/types.ts';
+import { type Concern, concernsOf } from '../../../../harness/core/test/decide.ts';
+import { groupsOf } from '../../../../harness/core/util/groups.ts';
+import { hookGaps } from '../generated/proof.ts';
+import type { Injected } from '../history.ts';
+import { calledIn, faultsOf, overlaps } from '../rows/timeline.ts';
+
+/** Fewer requests were not what the scenario is about. */
+const minRequests = 3;
+
+/** Lists the hooks that never succeeded, and the faults under which no request was answered. */
+export function missingEvidence(history: History): Concern[] {
+  // These take no node away, so the service must be seen to work under them.
+  const ofMildFaults = ['slow', 'clock'].flatMap((nemesis) => {
+    const requests = requestsDuring(history, nemesis);
+    return isSilence(requests)
+      ? `none of ${counted(requests.length, 'request')} was answered under the fault \`${nemesis}\``
+      : [];
+  });
+  // A correct service may wait for the node that is cut off, so it can still pass in part.
+  const ofPartitions = groupsOf(requestsDuring(history, 'partition'), ({ action }) => action)
+    .filter(isSilence)
+    .map(([{ action }]) => `no \`${action}\` was answered during a partition, even on its larger side`);
+  return [
+    ...concernsOf('failed-hook', hookGaps(history)),
+    ...concernsOf('no-evidence', ofMildFaults),
+    ...concernsOf('not-tried', ofPartitions),
+  ];
+}
+
+const isSilence = (requests: readonly Operation[]): boolean =>
+  requests.length >= minRequests && !requests.some(wasAnswered);
+
+/** A refusal is an answer. */
+const wasAnswered = ({ completion }: Operation): boolean =>
+  completion.type !== 'info' && !hasErrorKind(completion, 'timeout') && !hasErrorKind(completion, 'unreachable');
+
+/** The requests that began and ended under one fault of this nemesis and no other, at the nodes that it leaves able to serve. */
+function requestsDuring(history: History, nemesis: string): Operation[] {
+  const faults = faultsOf(history);
+  return faults
+    .filter((fault) => fault.nemesis === nemesis)
+    .flatMap((fault) => {
+      const interval = { from: fault.confirmedAt ?? fault.from, to: fault.until };
+      const others = faults.filter((other) => other !== fault && overlaps(other, interval));
+      const { nodes: all } = history.header;
+      const nodes = nemesis === 'partition' ? largerSideOf(fault, all) : all;
+      return calledIn(history.operations, interval).filter(
+        ({ node, calledAt: from, returnedAt: to }) =>
+          nodes.includes(node) &&
+          to !== undefined &&
+          to <= fault.until &&
+          !others.some((other) => overlaps(other, { from, to })),
+      );
+    });
+}
+
+/** Empty unless the partition cuts off a minority. */
+function largerSideOf({ nodes: side, options }: Injected, nodes: readonly NodeId[]): readonly NodeId[] {
+  const others = nodes.filter((node) => !side.includes(node));
+  return options.between === undefined && others.length > side.length ? others : [];
+}
