@@ -7,7 +7,7 @@ import { defined } from '../harness/core/util/defined.ts';
 import { HarnessError, messageWithHint } from '../harness/core/util/errors.ts';
 import { entriesOf } from '../reports/entries.ts';
 import { pageOf } from '../reports/model.ts';
-import { partialText, untestedServices } from '../reports/partial.ts';
+import { linesBesideKnown, partialText, untestedServices } from '../reports/partial.ts';
 import type { Reporter, Screen } from '../reports/reporter.ts';
 import type { Context } from './context.ts';
 import { withOffline } from './options/offline.ts';
@@ -87,7 +87,7 @@ function describeFailures({ findings, interrupted }: SuiteResult, paths: readonl
       ...others.map(({ name, text }) => `${name}: ${text}`),
     ].join('\n');
   });
-  const reasons = [...untestedServices(findings), ...paragraphs];
+  const reasons = [...untestedServices(findings), ...paragraphs, ...linesBesideKnown(findings)];
   if (reasons.length > 0 || interrupted) return reasons.join('\n\n');
   // Only `failOn: 'partial'` fails a suite without any of those.
   const skipped = findings.flatMap(({ pattern }) => pattern.contract?.skipped ?? []);

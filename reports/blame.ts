@@ -5,6 +5,8 @@
  * a coincidence, and only if nothing shows that the anomaly happens without it. A run that tries one fault at a time names
  * the fault itself.
  */
+
+import { faultStartText } from '../harness/core/measure/fault-times.ts';
 import { firstFaultAt, type Interval, injectedFaults } from '../harness/core/measure/phases.ts';
 import type { Finding, RunResult } from '../harness/core/model/finding.ts';
 import type { Fault, History, Nanos, Operation } from '../harness/core/model/types.ts';
@@ -150,4 +152,4 @@ function coincidence({ subjects, seenAt }: Timing, history: History): string {
 }
 
 const described = (fault: Fault): string =>
-  `\`${visible(faultText(fault)).replaceAll('`', '')}\` (from ${timestampText(fault.from)}${fault.until === undefined ? '' : ` to ${timestampText(fault.until)}`})`;
+  `\`${visible(faultText(fault)).replaceAll('`', '')}\` (from ${faultStartText(fault, timestampText)}${fault.until === undefined ? '' : ` to ${timestampText(fault.until)}`})`;

@@ -14,7 +14,7 @@ import {
   sparkline,
   trendText,
 } from './nights/changes.ts';
-import { partialText, untestedServices } from './partial.ts';
+import { linesBesideKnown, partialText, untestedServices } from './partial.ts';
 import { type Outcome, outcomeOf, outcomesText, statusGlyph, statusLabel } from './status.ts';
 import { pointSummary } from './terminal/points.ts';
 import { durationText, plural } from './text.ts';
@@ -76,7 +76,9 @@ export function markdownSummary(suite: SuiteResult, workspace?: string): string 
   return [
     `## pitchpole: ${outcomesText(statuses) || 'nothing was run'}${partial === undefined ? '' : ` (partial: ${partial})`}`,
     `${done} in ${durationText(suite.milliseconds * 1e6)}, base seed \`${seedText(suite.baseSeed)}\`.`,
-    ...[...(suite.missing ?? []), ...untestedServices(suite.findings)].map((sentence) => `**${escaped(sentence)}**`),
+    ...[...(suite.missing ?? []), ...untestedServices(suite.findings), ...linesBesideKnown(suite.findings)].map(
+      (sentence) => `**${escaped(sentence)}**`,
+    ),
     ...(suite.interrupted ? ['Interrupted. These are the results so far.'] : []),
     ...(suite.warnings ?? []).map((warning) => `**Warning:** ${escaped(warning)}`),
     ...changeBlocks(suite),

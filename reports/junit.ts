@@ -11,7 +11,7 @@ import { inconclusiveExitCode } from '../harness/core/util/errors.ts';
 import { proofLines, scenarioLines, symptomLines } from './contract.ts';
 import { type Entry, entriesOf, entryTitle } from './entries.ts';
 import { findingSituation } from './model.ts';
-import { untestedServices } from './partial.ts';
+import { linesBesideKnown, untestedServices } from './partial.ts';
 import { type Outcome, outcomeOf, statusLabel } from './status.ts';
 import { pointSummary } from './terminal/points.ts';
 
@@ -40,7 +40,7 @@ function gapsOf({ findings, missing = [], interrupted }: SuiteResult, exitCode: 
   const gaps = [...missing, ...untestedServices(findings)];
   if (interrupted) gaps.push('The suite was interrupted.');
   if (gaps.length === 0 && exitCode === inconclusiveExitCode)
-    gaps.push('A result is inconclusive or partial, which fails this job.');
+    gaps.push('A result is inconclusive or partial, which fails this job.', ...linesBesideKnown(findings));
   if (gaps.length === 0) return [];
   return [
     {

@@ -132,6 +132,13 @@ function allAnomalies({ tests }: Finding): string | undefined {
   return names.size > 1 ? `The runs had these anomalies: ${visible([...names].join(', '))}.` : undefined;
 }
 
+/** Names a pattern's anomalies if none is a symptom of it. That happens because every scenario of a contract checks every rule. */
+export function unrelatedAnomaliesOf({ pattern, tests }: Finding): string[] {
+  const symptoms = pattern.contract?.symptoms ?? [];
+  const names = [...new Set(tests.flatMap(({ violations = [] }) => violations.map(({ anomaly }) => anomaly)))];
+  return symptoms.length === 0 || names.some((name) => symptoms.includes(name)) ? [] : names;
+}
+
 /** What happened, followed by the part that faults had in it. */
 export const findingExplanation = (finding: Finding, suite: Pick<SuiteResult, 'findings'>): string =>
   [findingSentence(finding), findingBlame(finding, suite), allAnomalies(finding)]
@@ -203,7 +210,8 @@ export function testReplay(
   if (run?.seed === seed && run.replayFile !== undefined) return storedReplay(run.replayFile, finding);
   const command = seedReplay(finding, selectionOf(finding.pattern, inVariant(result.test, variant)), seed);
   // The simulator repeats the whole run exactly.
-  const episode = finding.world === 'sim' || run?.seed !== seed ? undefined : failedEpisodeOf(run.verdicts);
+  const episode =
+    finding.world === 'sim' || run?.seed !== seed ? undefined : failedEpisodeOf(run.verdicts, result.known);
   return episode === undefined || finding.flags?.includes('--episode') ? command : `${command} --episode ${episode}`;
 }
 

@@ -3,9 +3,10 @@
 import { formatCount } from '../harness/core/measure/format.ts';
 import type { Finding } from '../harness/core/model/finding.ts';
 import { untestedOf } from '../harness/core/model/verdict.ts';
+import { decideBesideKnown } from '../harness/core/test/decide.ts';
 import { type Sweep, stateTotals, suspicionsOf } from '../harness/core/test/points.ts';
 import { groupsOf } from '../harness/core/util/groups.ts';
-import { plural, sentence } from './text.ts';
+import { plural, sentence, visible } from './text.ts';
 
 /** One sentence for each service of which nothing was run, with the reason. */
 export function untestedServices(findings: readonly Finding[]): string[] {
@@ -15,6 +16,19 @@ export function untestedServices(findings: readonly Finding[]): string[] {
     return `${target} was not tested. ${sentence(skipped)}`;
   });
 }
+
+const maxReasons = 3;
+
+/** One line for each known failure beside which the pattern is partial or inconclusive, with the reasons. */
+export const linesBesideKnown = (findings: readonly Finding[]): string[] =>
+  findings.flatMap((finding) => {
+    const { kind, doubts, gaps } = decideBesideKnown(finding);
+    if (kind === 'pass') return [];
+    const reasons = [...doubts, ...gaps];
+    const more = reasons.length > maxReasons ? `; and ${formatCount(reasons.length - maxReasons)} more` : '';
+    const shown = visible(reasons.slice(0, maxReasons).join('; '));
+    return `${kind}: ${finding.pattern.id}, apart from its known failure: ${shown}${more}`;
+  });
 
 /** `no finding in 15 of 87 points`, for all of these tests together. Undefined if none is partial. */
 export function partialText(findings: readonly Finding[]): string | undefined {

@@ -19,7 +19,10 @@ export interface Summary {
 /** The anomaly that the flaw was expected to show, or else the first one. */
 export const mainAnomaly = (anomalies: readonly Anomaly[], expected: readonly string[]): Anomaly | undefined => {
   const matches = anomalies.filter(({ name }) => expected.includes(name));
-  return matches.find((anomaly) => anomaly.counterexample !== undefined) ?? matches[0] ?? anomalies[0];
+  // Each read of a lost write is also stale, and the loss is what matters.
+  const hasStaleRead = anomalies.some(({ name }) => name === 'stale-read');
+  const loss = hasStaleRead ? anomalies.find(({ name }) => name === 'lost-write') : undefined;
+  return matches.find((anomaly) => anomaly.counterexample !== undefined) ?? matches[0] ?? loss ?? anomalies[0];
 };
 
 /** The timeline is hard to read with more operations. */

@@ -12,6 +12,7 @@ import { withRecordedConfig } from '../../controller/configuration/replay.ts';
 import type { Context } from '../../controller/context.ts';
 import { openProject, refuseOtherScenario, type SelectedPattern } from '../../controller/lookup.ts';
 import { flagsOf, overridesOf, resolveSettings } from '../../controller/options/options.ts';
+import { knownViolations } from '../../controller/results/outcome.ts';
 import { describeProvenance, provenanceOf } from '../../controller/results/provenance.ts';
 import { publish, type Request } from '../../controller/results/publish.ts';
 import { imageFlags, onImage } from '../../controller/running/against.ts';
@@ -33,7 +34,7 @@ import { historyName, readHistory } from '../../harness/histories/store.ts';
 import { checkReplayedFaults, injectedOf } from '../../harness/run/cross-backend-replay.ts';
 import { findTest } from '../../harness/run/registry.ts';
 import { type Origin, replay as replayRun } from '../../harness/run/replay.ts';
-import type { Overrides } from '../../harness/run/run-config.ts';
+import { type Overrides, withKnown } from '../../harness/run/run-config.ts';
 import { findingOfRuns } from '../../harness/suite/results/single-runs.ts';
 import { storedRun } from '../../harness/suite/runners/stored-run.ts';
 import type { BreakFlags } from '../replay/breakpoint.ts';
@@ -70,13 +71,15 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   });
   const { project, resolved, flags: systemFlags } = withRecordedConfig(context, opened, asked, stored?.header ?? what);
   const { settings, origins } = resolved;
-  const originWith = (overrides: Overrides): Origin =>
-    stored === undefined
-      ? { ...namedRun(project.registry, what, flags), world: settings.world, overrides }
-      : inWorld(
-          recordedRun(stored, project.registry, overrides),
-          origins.world === 'flag' ? settings.world : undefined,
-        );
+  function originWith(overrides: Overrides): Origin {
+    if (stored !== undefined) {
+      const requested = origins.world === 'flag' ? settings.world : undefined;
+      return inWorld(recordedRun(stored, project.registry, overrides), requested);
+    }
+    const named = namedRun(project.registry, what, flags);
+    const known = knownViolations(project.config.knownFailures ?? [], named.pattern.id);
+    return { ...named, world: settings.world, overrides: withKnown(named.test, overrides, known) };
+  }
   const episode = episodeToRepeat(flags.episode, originWith({}), stored);
   const changes = { ...overridesOf(settings), ...defined({ episode }) };
   const origin = originWith(changes);

@@ -18,6 +18,7 @@ import { encodeVariant } from '../../harness/core/codec/commands.ts';
 import { seconds } from '../../harness/core/model/define.ts';
 import { type Finding, pointOfNoReturn, type ShrunkRun } from '../../harness/core/model/finding.ts';
 import { hasNodeCode, isSystem } from '../../harness/core/model/target-kinds.ts';
+import { relevantNames } from '../../harness/core/test/known.ts';
 import { expects, inVariant, mustPass, type Test, variantOf } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
@@ -164,7 +165,8 @@ const notDeterministic = (pattern: string): HarnessError =>
     hint: `Run \`pitchpole run ${pattern} -w sim\`, which reports the first event that differs.`,
   });
 
-function anomalyOf({ anomalies, valid, seed }: FullRunResult, test: Test): string {
+function anomalyOf({ verdicts, history, valid, seed }: FullRunResult, test: Test): string {
+  const anomalies = relevantNames({ verdicts }, history.header.changed?.known);
   const anomaly = anomalies.find((name) => expects(test, name)) ?? anomalies[0];
   if (valid === 'invalid' && anomaly !== undefined) return anomaly;
   throw new HarnessError({

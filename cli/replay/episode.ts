@@ -23,7 +23,7 @@ export function episodeToRepeat(
   if (flag !== undefined) return read.wholeNumber(1, 1_000_000)(flag, '--episode');
   if (!hasEpisodes || stored === undefined || origin.world === 'sim') return undefined;
   const verdicts = checkers.map((checker) => checker.check(stored));
-  return failedEpisodeOf(withEpisodes(verdicts, stored));
+  return failedEpisodeOf(withEpisodes(verdicts, stored), stored.header.changed?.known);
 }
 
 export const noEpisodes = (pattern: string): HarnessError =>

@@ -101,7 +101,16 @@ export function overridesOf(settings: Settings, defaultNodes?: number): Override
 }
 
 /** Formats overrides as shell-quoted flags, for the replay commands in reports. */
-export const flagsOf = ({ duration, faultPlan, stopEarly, set, otherFaults: _, ...plain }: Overrides): string[] => [
+export const flagsOf = ({
+  duration,
+  faultPlan,
+  stopEarly,
+  set,
+  otherFaults: _,
+  known: __,
+  continuation: ___,
+  ...plain
+}: Overrides): string[] => [
   ...Object.entries(set ?? {}).flatMap(([name, value]) => ['--set', shellWord(`${name}=${value}`)]),
   ...(stopEarly ? ['--stop-early'] : []),
   ...(faultPlan === undefined ? [] : ['--fault-plan', shellWord(faultPlanText(faultPlan))]),

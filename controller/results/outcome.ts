@@ -4,7 +4,7 @@ import type { KnownFailure } from '../../harness/config.ts';
 import { actionsWorkload } from '../../harness/core/measure/application.ts';
 import type { Finding, KnownViolation, SuiteResult, TestResult } from '../../harness/core/model/finding.ts';
 import type { Anomaly } from '../../harness/core/model/verdict.ts';
-import { hasUnacceptedDoubt } from '../../harness/core/test/decide.ts';
+import { decideBesideKnown, hasUnacceptedDoubt } from '../../harness/core/test/decide.ts';
 import { isKnown } from '../../harness/core/test/known.ts';
 import { isFailure, worstOutcome } from '../../harness/core/test/outcome.ts';
 import { defined } from '../../harness/core/util/defined.ts';
@@ -46,7 +46,9 @@ function withoutAccepted(finding: Finding): Finding {
 
 /** A known failure does not accept what its test has left out. */
 const isPartial = (finding: Finding): boolean =>
-  displayStatus(finding) === 'partial' || partialText([finding]) !== undefined;
+  displayStatus(finding) === 'partial' ||
+  partialText([finding]) !== undefined ||
+  decideBesideKnown(finding).kind === 'partial';
 
 /** If most runs were inconclusive, nothing is known. For an application one is enough, because it may have met a rare bug. */
 function isUndecided({ test, outcome, tried, inconclusive, buggy }: TestResult, target: string): boolean {

@@ -71,6 +71,17 @@ test('the last line counts the scenarios that a passed pattern has skipped', () 
   expect(lines.at(-1)).toMatch(/^partial: 1 scenario skipped/);
 });
 
+test('a skipped pattern gives its one reason once, and a failed one says if the anomaly is not its own', () => {
+  const skipped = ['a', 'b'].map((name) => ({ name, because: 'needs `consumers`' }));
+  const pattern = { ...finding.pattern, contract: { mechanism: 'events', symptoms: ['false-limiting'], skipped } };
+  const { lines, reporter } = terminal();
+  reporter.finding({ ...finding, pattern, outcome: 'SKIPPED', tests: [], skipped: 'needs `consumers`' });
+  expect(lines.filter((line) => line.includes('consumers'))).toHaveLength(1);
+  const violations = [{ checker: 'limit', anomaly: 'over-admission', runs: 1 }];
+  reporter.finding({ ...asOwnTest(finding, { violations }), pattern });
+  expect(lines.join('')).toMatch(/found over-admission, and no symptom of this pattern.*a, b: skipped/s);
+});
+
 test.each([
   ['races', false],
   ['all-or-nothing', true],

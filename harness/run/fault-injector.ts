@@ -164,6 +164,7 @@ async function injectAndHeal(
   const unhealed = new Set<ActiveFault>();
   const targets: { nodes: NodeId[]; what: string[] } = { nodes: [], what: [] };
   let from: Nanos | undefined;
+  let confirmedAt: Nanos | undefined;
   let skipped: string | undefined;
   let trap: Fault['trap'];
   let id: number | undefined;
@@ -201,6 +202,7 @@ async function injectAndHeal(
         addEvidence(failure(error), injected, 'did not take effect');
         throw error;
       });
+      if (cluster.world === 'docker' && inflicted.evidence.took) confirmedAt = cluster.now();
       // After the fault is recorded, later injections of a loop are recorded only if they fail.
       if (id === undefined || !inflicted.evidence.took) {
         addEvidence(inflicted.evidence, id === undefined ? injected : healed, 'did not take effect');
@@ -249,7 +251,7 @@ async function injectAndHeal(
     ...(mayKill.length === 0 ? {} : { mayKill }),
     from: from ?? startedAt,
     struck: [...injected],
-    ...defined({ skipped, trap }),
+    ...defined({ skipped, trap, confirmedAt }),
   });
   if (skipped !== undefined) {
     for (const active of [...unhealed].reverse()) await active.heal();

@@ -118,6 +118,10 @@ export function withSwarmDuration(test: Control, world: WorldKind, overrides: Ov
   return { ...overrides, duration: Math.max(minimum, scenarioOf(test, world).duration) };
 }
 
+/** Adds the known failures to the overrides of a test with steps. They change its course, so a replay needs them too. */
+export const withKnown = (test: Control, overrides: Overrides, known: Overrides['known']): Overrides =>
+  known !== undefined && test.scenario.steps !== undefined ? { ...overrides, known } : overrides;
+
 /** Steps depend on their own load and faults, so they take only the user's settings, and a duration if they are open-ended. */
 export function scenarioOf(test: Control, world: WorldKind, overrides: Overrides = {}): Scenario {
   const { nemesis, faultPlan, ...changes } = overrides;

@@ -8,7 +8,7 @@ import { worstOutcome } from '../core/test/outcome.ts';
 import { mustPass, testsOf, variantLabel } from '../core/test/test.ts';
 import { defined } from '../core/util/defined.ts';
 import { isSabotaged } from '../run/clients/sabotage.ts';
-import { isPlanned, testUnder } from '../run/run-config.ts';
+import { isPlanned, testUnder, withKnown } from '../run/run-config.ts';
 import type { SuiteOptions, SuitePattern, SuiteProgress } from './options.ts';
 import type { PlannedTest } from './repeats.ts';
 import { createProgressFile, lengthOf, progressKey, type TestProgress } from './results/progress.ts';
@@ -73,6 +73,7 @@ export function jobsOf(
   // Only the pattern's own faults are certain to trigger a flaw eventually.
   const defaultTries = isPlanned(overrides) ? Math.max(200, 5 * seeds) : seeds;
   const tries = options.tries ?? (world === 'docker' ? 8 : defaultTries);
+  const known = options.knownOf?.(pattern.id);
   const state: PatternState = { results: [], remaining: plan.length };
   const progressOf = (name: string): TestProgress => log?.tests[progressKey(pattern.id, name)] ?? noProgress;
   const saved = plan.map(({ test }) => progressOf(test.name));
@@ -92,12 +93,12 @@ export function jobsOf(
     baseSeed,
     seeds,
     tries,
-    overrides,
+    overrides: withKnown(test, overrides, known),
     guided,
     store,
     signal,
     errors: [],
-    known: options.knownOf?.(pattern.id),
+    known,
     // One service must not take the results of the others with it.
     mayRefuse: !isSystem(target) || options.patterns.every((other) => other.target.name === target.name),
     index,

@@ -8,7 +8,7 @@ import { hasUnacceptedDoubt } from '../../harness/core/test/decide.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import { type Entry, entryName } from '../entries.ts';
-import { displayStatus } from '../model.ts';
+import { displayStatus, unrelatedAnomaliesOf } from '../model.ts';
 import { needsAttention, outcomeGlyphs, outcomes } from '../status.ts';
 import { plural, visible } from '../text.ts';
 
@@ -51,9 +51,10 @@ export const changeOfEntry = (
 export function mostUrgentFirst(suite: SuiteResult): Finding[] {
   const rankOf = (finding: Finding): number =>
     changeOfPattern(finding, suite)?.change === 'new' ? -1 : outcomes.indexOf(finding.outcome);
+  const isUnrelated = (finding: Finding): number => Math.sign(unrelatedAnomaliesOf(finding).length);
   return suite.findings
     .filter((finding) => needsAttention(displayStatus(finding)) || hasUnacceptedDoubt(finding))
-    .sort((a, b) => rankOf(a) - rankOf(b));
+    .sort((a, b) => rankOf(a) - rankOf(b) || isUnrelated(a) - isUnrelated(b));
 }
 
 /** Undefined if there is no earlier night. */

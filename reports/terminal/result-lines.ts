@@ -5,8 +5,8 @@ import { anomaliesTitle, formatCount } from '../../harness/core/measure/format.t
 import type { TestResult } from '../../harness/core/model/finding.ts';
 import { type Finding, runName } from '../../harness/core/model/finding.ts';
 import { pointTotals } from '../../harness/core/test/points.ts';
+import { groupsOf } from '../../harness/core/util/groups.ts';
 import { seedText } from '../../harness/core/util/random.ts';
-import { scenarioLines } from '../contract.ts';
 import {
   decisiveTest,
   displayStatus,
@@ -17,6 +17,7 @@ import {
   runsOf,
   sweepOf,
   testSentence,
+  unrelatedAnomaliesOf,
   violationOf,
 } from '../model.ts';
 import {
@@ -71,7 +72,13 @@ export function findingLine(finding: Finding, width: number, chalk: ChalkInstanc
   const succeeded = least === undefined ? '' : `${least} of operations succeeded`;
   const details =
     (finding.untested && status !== 'not-checkable' ? '' : finding.skipped) ??
-    [runsText(finding), triesText(finding), succeeded, chalk.dim(durationText(finding.milliseconds * 1e6))]
+    [
+      runsText(finding),
+      otherSymptomText(finding),
+      triesText(finding),
+      succeeded,
+      chalk.dim(durationText(finding.milliseconds * 1e6)),
+    ]
       .filter(Boolean)
       .join(' · ');
   const label = statusLabel(status).padEnd(labelWidth);
@@ -91,7 +98,21 @@ export function scenarioList(finding: Finding): readonly string[] {
     (result) =>
       `${outcomeGlyphs[result.outcome]} ${result.test.name}: ${visible(shortText(result) || testSentence(result))}`,
   );
-  return [...lines, ...scenarioLines({ ...finding, tests: [] })];
+  return [...lines, ...skippedLines(finding)];
+}
+
+/** One line for each reason to skip scenarios. There is none if the pattern's own line has the only reason. */
+function skippedLines({ pattern, skipped, untested }: Finding): string[] {
+  const byReason = groupsOf(pattern.contract?.skipped ?? [], ({ because }) => because);
+  if (skipped !== undefined && !untested && byReason.length === 1) return [];
+  return byReason.map(
+    (same) => `${outcomeGlyphs.SKIPPED} ${same.map(({ name }) => name).join(', ')}: skipped, ${same[0].because}.`,
+  );
+}
+
+function otherSymptomText(finding: Finding): string {
+  const names = unrelatedAnomaliesOf(finding);
+  return names.length === 0 ? '' : `found ${visible(names.join(', '))}, and no symptom of this pattern`;
 }
 
 /** `200 runs passed`, or for a pair `buggy: failed on seed 0x5eed1a7e · fixed: 200 runs passed`. */

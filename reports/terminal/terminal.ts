@@ -23,7 +23,7 @@ import {
   totalsOf,
 } from '../model.ts';
 import { changeLines, mostUrgentFirst } from '../nights/changes.ts';
-import { partialText, skippedScenariosText, untestedServices } from '../partial.ts';
+import { linesBesideKnown, partialText, skippedScenariosText, untestedServices } from '../partial.ts';
 import type { Reporter, Screen, SuiteProgress, SuiteStart } from '../reporter.ts';
 import { needsAttention, outcomeGlyphs, outcomesText } from '../status.ts';
 import { durationText, plural, visible } from '../text.ts';
@@ -158,6 +158,7 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
       if (suite.interrupted && resume !== undefined) print(`resume  ${resume}`);
       const report = paths.at(-1);
       if (report !== undefined) print(`report  ${report}`);
+      for (const line of linesBesideKnown(suite.findings)) print(chalk.yellow(line));
       const partial = partialText(suite.findings) ?? skippedScenariosText(suite.findings);
       if (partial !== undefined) print(chalk.yellow(`partial: ${partial}`));
     },

@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { type ContractCall, consensus } from '../../api/index.ts';
 import { adapter, client } from '../../bench/contracts/adapters/consensus.ts';
 import { serve } from '../../bench/contracts/serve.ts';
-import { episodesOf } from '../../harness/core/measure/episodes.ts';
+import { episodesOf, roundsBefore } from '../../harness/core/measure/episodes.ts';
 import { seconds } from '../../harness/core/model/define.ts';
 import type { FailurePattern } from '../../harness/core/model/target.ts';
 import { measuresOf, untestedOf } from '../../harness/core/model/verdict.ts';
@@ -45,6 +45,15 @@ describe('a run of the default length', () => {
     const cutOffAt = (at: number) => new Set(cuts.filter((cut) => isActive(cut, at)).flatMap(({ nodes }) => nodes));
     expect(cuts.filter(({ from }) => cutOffAt(from).size === 2).length).toBeGreaterThan(3);
     expect(hooksOf(result.history).some(({ from, options }) => cutOffAt(from).has(String(options.node)))).toBe(true);
+  });
+
+  it('says that the leader is cut off too, and when a slow fault was in place', () => {
+    const { history } = result;
+    const rounds = episodesOf(history).flatMap((episode) => episode.rounds);
+    const round = rounds.find(({ data }) => /the leader n\d is cut off until/.test(String(data)));
+    const faults = history.faults.map((fault) => ({ ...fault, confirmedAt: fault.from + seconds(7) }));
+    const anomaly = { name: 'unavailable', because: '', operations: [], at: (round?.at ?? 0) + seconds(0.1) };
+    expect(roundsBefore({ ...history, faults }, anomaly).at(-1)).toMatch(/from .* s \(confirmed only at .* s\) to/);
   });
 
   it('reads the key of each write whose outcome is unknown', () => {

@@ -56,7 +56,8 @@ type Unchanged =
   | 'stability'
   | 'measurements'
   | 'violations'
-  | 'known';
+  | 'known'
+  | 'concerns';
 
 export interface FlawFinding extends Pick<model.TestResult, Unchanged | 'otherAnomalies' | 'operations' | 'faults'> {
   readonly flaw: Flaw;

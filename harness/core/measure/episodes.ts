@@ -1,6 +1,10 @@
 /** The episodes and rounds of a generated history, as its notes record them. */
-import type { History, Nanos, NodeEvent } from '../model/types.ts';
+
+import { hookFault } from '../model/steps.ts';
+import type { History, KnownViolation, Nanos, NodeEvent } from '../model/types.ts';
 import type { Anomaly, Verdict } from '../model/verdict.ts';
+import { mostRelevant } from '../test/known.ts';
+import { faultStartText } from './fault-times.ts';
 
 /** The note that begins an episode, which lasts until the next. Data: an `EpisodeStart`. */
 export const episodeNote = 'episode';
@@ -16,6 +20,9 @@ export type EpisodeStart = {
 
 /** The note that says what one round does. Data: a sentence. */
 export const roundNote = 'round';
+
+/** The note of a history that gave up with episodes left. Data: the number of the next one. */
+export const nextEpisodeNote = 'next-episode';
 
 export interface RecordedEpisode extends EpisodeStart {
   readonly from: Nanos;
@@ -43,8 +50,27 @@ export function roundsBefore(history: History, anomaly: Anomaly): string[] {
   const rounds = episode?.rounds.filter(({ at }) => at <= time) ?? [];
   if (episode === undefined || rounds.length === 0) return [];
   const which = rounds.length > maxRoundsShown ? `The last ${maxRoundsShown} of ${rounds.length}` : 'The';
-  const lines = rounds.slice(-maxRoundsShown).map(({ at, data }) => `${(at / 1e9).toFixed(1).padStart(8)} s  ${data}`);
-  return [`${which} rounds before it, in episode ${episode.number} (${episode.kind}):`, ...lines];
+  const lines = rounds.slice(-maxRoundsShown).map(({ at, data }) => `${secondsText(at).padStart(10)}  ${data}`);
+  const faults = episode.overlaps ? faultLines(history, rounds.at(-2)?.at ?? episode.from, time) : [];
+  return [`${which} rounds before it, in episode ${episode.number} (${episode.kind}):`, ...lines, ...faults];
+}
+
+const maxFaultsShown = 8;
+
+const secondsText = (time: Nanos): string => `${(time / 1e9).toFixed(1)} s`;
+
+/** Lists the faults of an interval with their real times. The note of a round is written before them, and has only its plan. */
+function faultLines({ faults }: History, from: Nanos, to: Nanos): string[] {
+  const lines = faults
+    .filter(({ nemesis, skipped }) => nemesis !== hookFault && skipped === undefined)
+    .filter((fault) => fault.from <= to && (fault.until ?? to) >= from)
+    .sort((a, b) => a.from - b.from)
+    .slice(-maxFaultsShown)
+    .map((fault) => {
+      const end = fault.until === undefined ? '' : ` to ${secondsText(fault.until)}`;
+      return `  ${fault.nemesis} from ${faultStartText(fault, secondsText)}${end}: ${fault.what}`;
+    });
+  return lines.length === 0 ? [] : ['The last faults, as they were injected:', ...lines];
 }
 
 /** Tells each anomaly its episode, and the earliest ones also the rounds that led to them. */
@@ -63,8 +89,9 @@ export function withEpisodes(verdicts: readonly Verdict[], history: History): re
   return verdicts.map((verdict) => ({ ...verdict, anomalies: verdict.anomalies.map(placed) }));
 }
 
-/** The first episode with an anomaly, after `withEpisodes`. */
-export function failedEpisodeOf(verdicts: readonly Verdict[]): number | undefined {
-  const numbers = verdicts.flatMap(({ anomalies }) => anomalies).flatMap(({ episode }) => episode ?? []);
+/** The first episode with an anomaly, after `withEpisodes`. A known one counts only if there is no other. */
+export function failedEpisodeOf(verdicts: readonly Verdict[], known?: readonly KnownViolation[]): number | undefined {
+  const all = verdicts.flatMap(({ anomalies }) => anomalies);
+  const numbers = mostRelevant(all, known).flatMap(({ episode }) => episode ?? []);
   return numbers.sort((a, b) => a - b)[0];
 }

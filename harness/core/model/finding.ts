@@ -2,7 +2,7 @@
 
 import type { MatrixFault } from '../matrix/fault-model.ts';
 import type { NightlyChanges, WorstValue } from '../nights/model.ts';
-import type { Failure, Outcome } from '../test/outcome.ts';
+import type { Concern, Failure, Outcome } from '../test/outcome.ts';
 import type { Sweep } from '../test/points.ts';
 import type { Test, VariantName } from '../test/test.ts';
 import { seedText } from '../util/random.ts';
@@ -11,7 +11,9 @@ import type { FailurePattern, FaultPlan } from './pattern.ts';
 import type { StabilityMap } from './stability.ts';
 import type {
   Changes,
+  Continuation,
   History,
+  KnownViolation,
   Nanos,
   NodeId,
   Provenance,
@@ -48,6 +50,10 @@ export interface RunResult {
   readonly vacuous?: string;
   /** When the load was stopped early because a violation had been found. */
   readonly stoppedAt?: Nanos;
+  /** Set if the run failed, and ended before its steps or its load were over. */
+  readonly earlyEnd?: EarlyEnd;
+  /** Set if the run continues another with the same seed. */
+  readonly continuation?: Continuation;
   /** The simulator's fingerprint of the execution. */
   readonly hash?: string;
   /** How many operations were sabotaged. */
@@ -73,6 +79,16 @@ export interface RunResult {
   readonly schedule?: readonly ScheduledFault[];
   /** The history file to replay, if the seed alone does not reproduce the run. */
   readonly replayFile?: string;
+}
+
+/** Why and when a failed run was cut short. */
+export interface EarlyEnd {
+  readonly because: string;
+  readonly at: Nanos;
+  /** It was meant to inject faults, and had none while the service worked. */
+  readonly isBeforeFaults: boolean;
+  /** The episode with which a fresh cluster can go on, if the failure is a known one. */
+  readonly nextEpisode?: number;
 }
 
 /** The run's seed, marked if the seed alone does not reproduce it. */
@@ -149,11 +165,7 @@ export interface ViolationCount {
   readonly runs: number;
 }
 
-/** What an entry of `knownFailures` accepts. */
-export interface KnownViolation {
-  readonly anomaly?: string;
-  readonly finding?: string;
-}
+export type { KnownViolation };
 
 /** The runs of a test that must pass. */
 export interface Verified<Run = RunResult> extends RunTotals {
@@ -211,6 +223,8 @@ export interface TestResult
   readonly otherAnomalies?: readonly string[];
   /** The entries of `knownFailures` for its pattern that have not expired. */
   readonly known?: readonly KnownViolation[];
+  /** If it has failed and has such entries: what its runs have left untested or undecided. */
+  readonly concerns?: readonly Concern[];
   /** The number of inconclusive runs. */
   readonly inconclusive: number;
   /** The first run that did not pass cleanly, or else a typical one. */

@@ -35,6 +35,10 @@ const firstRevisionWith = {
   answerNotes: 3,
   /** The evidence of a fault has `torn`. */
   tornEvidence: 3,
+  /** The final reads ask every node again for a write that is missing. */
+  rereadsMissing: 4,
+  /** The note of a round of overlapping outages says that the leader is cut off too. */
+  leaderInRoundNotes: 4,
   /** The scenarios of a lock go on after a late grant, and ask until they have evidence. */
   lockEvidence: 4,
 };

@@ -148,8 +148,10 @@ export interface Fault {
   readonly mayKill?: readonly string[];
   /** For a crash at a file operation of a program: when its trap was set, and the crash site that was reached. */
   readonly trap?: { readonly setAt: Nanos; readonly site?: string };
-  /** When it was injected. */
+  /** When its injection began. */
   readonly from: Nanos;
+  /** On containers: when it was seen to be in place. It took effect between `from` and then. */
+  readonly confirmedAt?: Nanos;
   /** When it was healed. */
   readonly until?: Nanos;
   /** Evidence of the injection. */
@@ -314,6 +316,20 @@ export interface Script {
   readonly watch?: Nanos;
 }
 
+/** What an entry of `knownFailures` accepts. */
+export interface KnownViolation {
+  readonly anomaly?: string;
+  readonly finding?: string;
+}
+
+/** Where a generated history goes on, on a fresh cluster, after a known failure has cut it short. */
+export interface Continuation {
+  /** The number of its first episode. */
+  readonly episode: number;
+  /** How much of the duration the earlier clusters have used. */
+  readonly elapsed: Nanos;
+}
+
 /** The settings of a run that differ from its scenario. */
 export interface Changes {
   readonly nodes?: number;
@@ -324,6 +340,9 @@ export interface Changes {
   readonly stopEarly?: boolean;
   /** A generated history repeats this episode, and plays no other. */
   readonly episode?: number;
+  /** The steps go on after these violations, because `knownFailures` accepts them. */
+  readonly known?: readonly KnownViolation[];
+  readonly continuation?: Continuation;
   /** The user chose the faults. They are in `schedule`. */
   readonly otherFaults?: boolean;
   /** The target's settings that the user chose with `--set`. */

@@ -3,11 +3,12 @@
  * A violation is no concern: a checker reports it, and `known.ts` says whether it is accepted.
  */
 
-import type { Finding, TestResult } from '../model/finding.ts';
+import type { Finding, RunResult, TestResult, Verified } from '../model/finding.ts';
 import { untestedOf } from '../model/verdict.ts';
+import type { Concern } from './outcome.ts';
 import type { Sweep } from './points.ts';
 
-const effects = {
+const effects: Readonly<Record<Concern['kind'], Decision['kind']>> = {
   /** The service answered wrongly, and no finding reports that. It may have been while pitchpole was only learning. */
   'wrong-answer': 'inconclusive',
   /** The thing that is tested was never seen to work, or never met a fault. */
@@ -20,14 +21,9 @@ const effects = {
   'cut-short': 'partial',
   /** Something was left out, or tried only in a weaker form. */
   'not-tried': 'partial',
-} as const;
+};
 
-/** Something that keeps a test without a new violation from being a plain pass. */
-export interface Concern {
-  readonly kind: keyof typeof effects;
-  /** For a person, without a full stop. */
-  readonly because: string;
-}
+export type { Concern };
 
 export const concernsOf = (kind: Concern['kind'], reasons: readonly string[]): Concern[] =>
   reasons.map((because) => ({ kind, because }));
@@ -57,9 +53,34 @@ export const isPartialPass = ({ sweep, shown }: TestResult): boolean =>
 
 /** Decides what a pattern is worth apart from its known failure, which accepts nothing but the violation. */
 export const decideBesideKnown = ({ accepted, tests }: Finding): Decision =>
-  decide(accepted === undefined ? [] : tests.flatMap(({ sweep }) => (sweep ? concernsOfSweep(sweep) : [])));
+  decide(accepted === undefined ? [] : tests.flatMap(concernsOfTest));
 
 export const hasUnacceptedDoubt = (finding: Finding): boolean => decideBesideKnown(finding).kind === 'inconclusive';
+
+/** Lists what the runs of a failed test have left open, which its outcome does not show. */
+export function concernsOfRuns({ tried, failed, inconclusive }: Verified): Concern[] {
+  const concerns = failed.flatMap(concernsOfFailedRun);
+  const hasPassed = tried > failed.length + inconclusive.length;
+  if (!hasPassed && failed.every(({ earlyEnd }) => earlyEnd?.isBeforeFaults))
+    concerns.push({ kind: 'no-evidence', because: 'no fault was injected before the failure cut the test short' });
+  if (inconclusive.length > 0) {
+    const kind = 2 * inconclusive.length > tried ? 'no-evidence' : 'not-tried';
+    concerns.push({ kind, because: `${inconclusive.length} of ${tried} runs had no verdict` });
+  }
+  return concerns;
+}
+
+function concernsOfFailedRun({ earlyEnd, verdicts, doubts }: RunResult): Concern[] {
+  if (earlyEnd !== undefined) return [{ kind: 'cut-short', because: `a run was cut short (${earlyEnd.because})` }];
+  // The violation may be the reason for these, so they do not make the test inconclusive.
+  const undecided = verdicts.filter(({ valid }) => valid === 'unknown').map(({ summary }) => summary);
+  return concernsOf('not-tried', [...untestedOf(verdicts), ...undecided, ...doubts]);
+}
+
+function concernsOfTest({ sweep, concerns, shown }: TestResult): readonly Concern[] {
+  if (sweep !== undefined) return concernsOfSweep(sweep);
+  return concerns ?? concernsOf('not-tried', untestedOf(shown?.verdicts));
+}
 
 /** Lists what may be another bug: a point without a verdict, an unexplained wrong answer, or a failure of the user's suite. */
 function concernsOfSweep({ points, doubts = [], details }: Sweep): Concern[] {

@@ -1,7 +1,8 @@
 /** Tells the violations that `knownFailures` accepts from the others, which the reports must show first. */
 
 import type { KnownViolation, RunResult } from '../model/finding.ts';
-import type { Anomaly } from '../model/verdict.ts';
+import type { History } from '../model/types.ts';
+import type { Anomaly, Checker } from '../model/verdict.ts';
 
 export const isKnown = ({ name, id }: Pick<Anomaly, 'name' | 'id'>, known: readonly KnownViolation[] = []): boolean =>
   known.some(({ anomaly, finding }) => allows(anomaly, name) && allows(finding, id));
@@ -17,3 +18,19 @@ export const firstUnaccepted = (
   runs: readonly RunResult[],
   known: readonly KnownViolation[] | undefined,
 ): RunResult | undefined => runs.find((run) => known === undefined || unacceptedIn(run, known).length > 0) ?? runs[0];
+
+/** The anomalies that are not accepted, or all if every one is. */
+export function mostRelevant(anomalies: readonly Anomaly[], known?: readonly KnownViolation[]): readonly Anomaly[] {
+  const unaccepted = anomalies.filter((anomaly) => !isKnown(anomaly, known));
+  return unaccepted.length > 0 ? unaccepted : anomalies;
+}
+
+/** The names of a run's `mostRelevant` anomalies, sorted. */
+export function relevantNames({ verdicts }: Pick<RunResult, 'verdicts'>, known?: readonly KnownViolation[]): string[] {
+  const all = verdicts.flatMap(({ anomalies }) => anomalies);
+  return [...new Set(mostRelevant(all, known).map(({ name }) => name))].sort();
+}
+
+/** The anomalies that a rule finds in a history, without those that were known when its run began. */
+export const newAnomaliesIn = (history: History, rule: Checker): Anomaly[] =>
+  rule.check(history).anomalies.filter((anomaly) => !isKnown(anomaly, history.header.changed?.known));

@@ -14,3 +14,10 @@ export const worstOutcome = (all: readonly Outcome[]): Outcome =>
   outcomes.find((outcome) => all.includes(outcome)) ?? 'SKIPPED';
 
 export const isFailure = (outcome: Outcome): boolean => outcome === 'FAIL' || outcome === 'ERROR';
+
+/** Something that keeps a test without a new violation from being a plain pass. `decide.ts` explains the kinds. */
+export interface Concern {
+  readonly kind: 'wrong-answer' | 'no-evidence' | 'failed-hook' | 'suspicion' | 'cut-short' | 'not-tried';
+  /** For a person, without a full stop. */
+  readonly because: string;
+}

@@ -8,6 +8,7 @@ import { whyNoTraffic } from '../../core/faults/traffic.ts';
 import { faultPairsOf } from '../../core/matrix/fault-coverage.ts';
 import { isApplication } from '../../core/measure/application.ts';
 import { gapsOf } from '../../core/measure/coverage.ts';
+import { earlyEndOf } from '../../core/measure/early-end.ts';
 import { withEpisodes } from '../../core/measure/episodes.ts';
 import { successShare } from '../../core/measure/serving.ts';
 import { type RunResult, validityOf } from '../../core/model/finding.ts';
@@ -62,6 +63,8 @@ export function check(
     problems.length + gaps.length === 0 ? vacuityOf(checked.verdicts, tooLittle, isApplication(history)) : undefined;
   const warnings = [...problems, ...gaps, ...(tooLittle === undefined ? [] : [tooLittle])];
 
+  const hasFailed = checked.anomalies.length > 0 && script === undefined;
+  const earlyEnd = hasFailed ? earlyEndOf(history, scenario, stoppedAt !== undefined) : undefined;
   const { world, hash, trail, sabotaged } = performed;
   return {
     seed,
@@ -72,6 +75,7 @@ export function check(
     faults: history.faults.filter(({ skipped }) => skipped === undefined).length,
     doubts: warnings,
     ...defined({ vacuous, stoppedAt, hash, sabotaged, served: successShare(history) }),
+    ...defined({ earlyEnd, continuation: config.changed?.continuation }),
     ...(trail.length === 0 ? {} : { marks: [...new Set(trail)].sort() }),
     ...(world === 'sim' && !isSystem(target) ? { faultPairs: faultPairsOf(history, roles) } : {}),
   };

@@ -17,6 +17,7 @@ export function findingOfRuns(single: SingleRuns): Finding {
   const { flawed: buggy, fixed: shown } = runs;
   const { seed: baseSeed, milliseconds, history } = (buggy ?? shown) as RunResult;
   const world = history?.header.world ?? 'sim';
+  const known = history?.header.changed?.known;
   const result = resultOf(
     {
       searched: buggy === undefined ? noSearch : searchOf(buggy, inVariant(test, 'flawed')),
@@ -24,7 +25,7 @@ export function findingOfRuns(single: SingleRuns): Finding {
       interrupted,
       ...defined({ buggy, shrunk, shown }),
     },
-    { test: inVariant(test, 'fixed'), world, baseSeed, seeds: 1, overrides: {}, guided: false, single: true },
+    { test: inVariant(test, 'fixed'), world, baseSeed, seeds: 1, overrides: {}, guided: false, single: true, known },
   );
   const tests = [{ ...result, ...defined({ stability }) }];
   return { pattern, target: target.name, world, outcome: result.outcome, milliseconds, tests };

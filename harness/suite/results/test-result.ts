@@ -2,6 +2,7 @@
 
 import type { ResolvedRun, RunResult, TestEvidence, TestResult } from '../../core/model/finding.ts';
 import type { WorldKind } from '../../core/model/types.ts';
+import { concernsOfRuns } from '../../core/test/decide.ts';
 import { inVariant, isPaired, type Test } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
 import { isPlanned, type Overrides } from '../../run/run-config.ts';
@@ -34,7 +35,8 @@ export function resultOf(runs: TestRuns, context: TestContext): TestResult {
   const { searched, verified, error, interrupted, buggy, shrunk, shown, resolved, claims, sweep } = runs;
   const extra = extraRun(runs, context);
   const all = extra === undefined ? verified : addVerified(verified, verifiedOf(extra));
-  const repeated = context.repeated === true || sweep !== undefined;
+  const isContinued = all.failed.some(({ earlyEnd }) => earlyEnd?.nextEpisode !== undefined);
+  const repeated = context.repeated === true || sweep !== undefined || isContinued;
   const circumstances = { interrupted, repeated, ...defined({ error, single, missing, known }) };
   const ofRuns = conclude(test, all, circumstances);
   const own = sweep?.isListing && ofRuns.outcome === 'PASS' ? listed : ofRuns;
@@ -46,6 +48,7 @@ export function resultOf(runs: TestRuns, context: TestContext): TestResult {
   const canReplay = run !== undefined && (run.schedule === undefined || stored?.seed === run.seed);
   const anomalies = new Set(all.failed.flatMap((failed) => failed.anomalies));
   const others = [...anomalies].filter((name) => !shown?.anomalies.includes(name));
+  const mayBeKnown = known !== undefined && sweep === undefined && all.failed.length > 0;
   return {
     test,
     ...conclusion,
@@ -56,6 +59,7 @@ export function resultOf(runs: TestRuns, context: TestContext): TestResult {
     failedSeeds: all.failed.map(({ seed }) => seed),
     ...(others.length > 0 && { otherAnomalies: others }),
     ...defined({ violations: all.violations, known }),
+    ...(mayBeKnown && { concerns: concernsOfRuns(all) }),
     inconclusive: all.inconclusive.length,
     ...defined({ leastServed: verified.leastServed, faultPairs: verified.faultPairs, measurements: all.measurements }),
     operations: searched.operations + all.operations,

@@ -5,6 +5,7 @@
  * A seed fixes the operations and the fault schedule here, but not the execution.
  */
 
+import { join } from 'node:path';
 import { whyNoSituation } from '../../core/measure/situation.ts';
 import { milliseconds } from '../../core/model/define.ts';
 import type { RunResult } from '../../core/model/finding.ts';
@@ -21,6 +22,7 @@ import { isUsageError, runConfigOf, seedOf } from '../../run/run-config.ts';
 import type { ExamineOptions, SearchingRunner } from '../examine.ts';
 import { addSearches, noSearch, searchOf, sumVerified, verifiedOf } from '../results/runs.ts';
 import type { Planned } from '../workers/task.ts';
+import { onFreshClusters, suffixOf } from './fresh-clusters.ts';
 import { storedRun } from './stored-run.ts';
 
 export interface LiveOptions extends ExamineOptions {
@@ -34,11 +36,11 @@ export interface LiveOptions extends ExamineOptions {
 export function createLiveRunner(options: LiveOptions): SearchingRunner {
   const { test, baseSeed, share, overrides, tries, repeat } = options;
   const runs: RunResult[] = [];
-  const attempt = (plan: Planned, repetition = 0): Promise<RunResult | undefined> =>
+  const attempt = (plan: Planned, repetition = 0, own = options): Promise<RunResult | undefined> =>
     attemptLive(
       options,
       plan,
-      () => untilDecided(() => runLive(options, plan, repetition), options),
+      () => untilDecided(() => runLive(own, plan, repetition), own),
       (error) => isUsageError(error, overrides),
     );
 
@@ -55,8 +57,13 @@ export function createLiveRunner(options: LiveOptions): SearchingRunner {
     async verify(firstSeed) {
       const first = (await firstSeed) ?? baseSeed;
       for (let index = share.from * repeat; index < share.to * repeat; index++) {
-        const run = await attempt({ seed: seedOf(first, Math.floor(index / repeat)) }, index % repeat);
-        if (run !== undefined) runs.push(run);
+        const plan = { seed: seedOf(first, Math.floor(index / repeat)) };
+        const run = await attempt(plan, index % repeat);
+        if (run === undefined) continue;
+        const later = await onFreshClusters(run, options.world, overrides, (continuation) =>
+          attempt(plan, index % repeat, { ...options, overrides: { ...overrides, continuation } }),
+        );
+        runs.push(run, ...later);
       }
       return sumVerified(runs.map(verifiedOf));
     },
@@ -110,7 +117,7 @@ async function untilDecided(
   { signal, overrides, test }: LiveOptions,
 ): Promise<RunResult> {
   const duration = test.scenario.steps?.hasEpisodes ? overrides.duration : undefined;
-  const startedAt = performance.now();
+  const startedAt = performance.now() - (overrides.continuation?.elapsed ?? 0) / 1e6;
   const isLate = (): boolean => duration !== undefined && milliseconds(performance.now() - startedAt) > duration / 2;
   const earlier: Verdict[] = [];
   for (let attempt = 1; ; attempt++) {
@@ -133,12 +140,13 @@ function whyUndecided({ valid: validity, vacuous, verdicts, doubts }: RunResult)
 const runLabel = ({ test }: ExamineOptions, seed: number): string =>
   [`seed ${seedText(seed)}`, variantLabel(test)].filter((part) => part !== undefined).join(', ');
 
-function runLive(options: LiveOptions, { seed, schedule }: Planned, repetition: number): Promise<RunResult> {
+async function runLive(options: LiveOptions, { seed, schedule }: Planned, repetition: number): Promise<RunResult> {
   const { pattern, test, world, overrides, registries, createWorld, store, signal } = options;
   const name = schedule === undefined ? variantOf(test) : 'resolved';
-  const file = historyName(pattern, test, `${name}.${seedText(seed)}${repetition === 0 ? '' : `-${repetition + 1}`}`);
+  const suffix = `${repetition === 0 ? '' : `-${repetition + 1}`}${suffixOf(overrides.continuation)}`;
+  const file = historyName(pattern, test, `${name}.${seedText(seed)}${suffix}`);
   options.doing(`${test.name}: ${runLabel(options, seed)}${schedule === undefined ? '' : ', with resolution'}`);
-  return storedRun(store, file, (output) =>
+  const run = await storedRun(store, file, (output) =>
     runOnce({
       ...runConfigOf(options, world, overrides),
       seed,
@@ -151,4 +159,5 @@ function runLive(options: LiveOptions, { seed, schedule }: Planned, repetition: 
       ...output,
     }),
   );
+  return run.continuation === undefined ? run : { ...run, replayFile: join(store.folder, file) };
 }

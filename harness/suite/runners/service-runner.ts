@@ -10,15 +10,18 @@ import { lineageOf } from '../../core/codec/header.ts';
 import { anomaliesTitle } from '../../core/measure/format.ts';
 import type { RunResult, ShrunkRun, Verified } from '../../core/model/finding.ts';
 import type { Target } from '../../core/model/target.ts';
+import type { Continuation } from '../../core/model/types.ts';
+import { relevantNames } from '../../core/test/known.ts';
 import { mustPass } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
 import { seedText } from '../../core/util/random.ts';
 import { seedOf } from '../../run/run-config.ts';
 import type { SearchingRunner } from '../examine.ts';
 import { gapsOf, withInterval } from '../results/progress.ts';
-import { addVerified, compact, verifiedOf, violationOf, withoutFiles } from '../results/runs.ts';
+import { addVerified, compact, sumVerified, verifiedOf, violationOf, withoutFiles } from '../results/runs.ts';
 import type { Pool } from '../workers/pool.ts';
 import { createTurns, type Turns } from '../workers/turns.ts';
+import { onFreshClusters, suffixOf } from './fresh-clusters.ts';
 import {
   attempt,
   canContinue,
@@ -74,8 +77,9 @@ function createRunner(shared: Shared, session: Session, position: number): Searc
     verify: () => verify(shared, session, position),
     async record(run) {
       if (errors.length > 0) return undefined;
-      if (session.kept?.seed !== run.seed)
-        session.kept = await record(session, run, defined({ hash: run.hash, summary: violationOf(run) }));
+      const expected = defined({ hash: run.hash, summary: violationOf(run) });
+      if (run.continuation !== undefined) return record(continuing(session, run.continuation), run, expected);
+      if (session.kept?.seed !== run.seed) session.kept = await record(session, run, expected);
       return session.kept;
     },
     async sample({ seed } = { seed: seedOf(baseSeed, 0) }) {
@@ -89,12 +93,28 @@ function createRunner(shared: Shared, session: Session, position: number): Searc
   };
 }
 
+const continuing = ({ pool, options }: Session, continuation: Continuation): Session =>
+  createSession(pool, { ...options, overrides: { ...options.overrides, continuation } });
+
+/** Adds the runs that follow on fresh clusters, if a known failure has cut the run of a seed short. */
+async function withContinuations(session: Session, runs: Verified, pool: Pool): Promise<Verified> {
+  const [first] = runs.failed;
+  if (first === undefined) return runs;
+  const later = await onFreshClusters(first, 'sim', session.options.overrides, async (continuation) => {
+    const name = `fixed.${seedText(first.seed)}${suffixOf(continuation)}`;
+    const run = await record(continuing(session, continuation), first, { name }, pool);
+    return run && withoutFiles(run);
+  });
+  return sumVerified([runs, ...later.map(verifiedOf)]);
+}
+
 /**
  * One bug usually fails several tests, so their failures are shrunk one after another until a script is short. The others wait for
  * that, or their findings could stop the suite while the shrinking is under way.
  */
 function shrinkUnlessKnown(shared: Shared, session: Session, failure: RunResult): Promise<ShrunkRun | undefined> {
-  const key = JSON.stringify([session.options.target.name, failure.anomalies[0]]);
+  const { target, known } = session.options;
+  const key = JSON.stringify([target.name, relevantNames(failure, known)[0]]);
   const earlier = shared.shrunk.get(key) ?? Promise.resolve(false);
   const own = earlier.then((isKnown) => (isKnown ? undefined : shrinkRun(shared, session, failure)));
   shared.shrunk.set(
@@ -123,10 +143,10 @@ async function shrinkRun(
     .flatMap(({ anomalies }) => anomalies)
     .some(({ reproduction, episode }) => reproduction !== undefined && episode === undefined);
   if (hasSequence && original.history.operations.length > maxOperationsWithSequence) return undefined;
-  const { share } = session.options;
+  const { share, known } = session.options;
   const rank = shrinkFirst ? urgent : share.from + 0.5;
   const inTurn: Pool = { ...pool, run: (task, progress) => turns.take(rank, () => pool.run(task, progress)) };
-  return shrink(session, { seed: original.seed, original, ...shrinkLimits }, inTurn);
+  return shrink(session, { seed: original.seed, original, ...defined({ known }), ...shrinkLimits }, inTurn);
 }
 
 async function verify(
@@ -156,8 +176,9 @@ async function verify(
     return session.kept && verifiedOf(withoutFiles(session.kept));
   };
   const runSeed = async (index: number): Promise<void> => {
-    const result = await perform(index);
-    if (result === undefined) return;
+    const first = await perform(index);
+    if (first === undefined) return;
+    const result = await withContinuations(session, first, pool);
     tick(test, 1);
     const [failure] = result.failed;
     if (failure !== undefined) {

@@ -136,7 +136,8 @@ export function save({ options }: Session, run: RunResult, name: string, lines?:
   const file = historyName(pattern, test, name);
   store.saveHistory(file, lines ?? { [Symbol.iterator]: () => linesOf(history) });
   const logs = !isSystem(target) ? {} : listLogs(store.folder, file, history.header.nodes);
-  return { ...run, file, ...logs, ...(schedule === undefined ? {} : { replayFile: join(store.folder, file) }) };
+  const isSeedEnough = schedule === undefined && run.continuation === undefined;
+  return { ...run, file, ...logs, ...(isSeedEnough ? {} : { replayFile: join(store.folder, file) }) };
 }
 
 /** Shrinks a failing run and stores the result. Returns undefined if the run no longer fails as a script. */

@@ -4,6 +4,7 @@ import { encodeLineage } from '../../core/codec/header.ts';
 import { formatCount } from '../../core/measure/format.ts';
 import type { RunResult, Verified } from '../../core/model/finding.ts';
 import { isSystem } from '../../core/model/target-kinds.ts';
+import { relevantNames } from '../../core/test/known.ts';
 import { expects, mustPass } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
 import { assert, HarnessError, messageWithHint, Refusal, SimulationGap } from '../../core/util/errors.ts';
@@ -168,7 +169,7 @@ async function shrinkFailure(context: Context, task: TaskOf<'shrink'>): Promise<
   const { maxRuns, maxOperations, logs } = task;
   const original = task.original ?? (await runTest(context, task));
   if ('kind' in original) return original;
-  const anomaly = original.anomalies.find((name) => mustPass(named.test) || expects(named.test, name));
+  const anomaly = relevantNames(original, task.known).find((name) => mustPass(named.test) || expects(named.test, name));
   if (anomaly === undefined) return { kind: 'shrink', lines: [] };
   const { history, verdicts, operations, faults } = original;
   assert(history !== undefined, 'a run to shrink has a history');

@@ -3,7 +3,7 @@
  * `perform.ts` executes them.
  */
 
-import type { RunResult, Searched, ShrunkRun, Verified } from '../../core/model/finding.ts';
+import type { KnownViolation, RunResult, Searched, ShrunkRun, Verified } from '../../core/model/finding.ts';
 import type { FaultPlan } from '../../core/model/target.ts';
 import type { ScheduledFault } from '../../core/model/types.ts';
 import type { HarnessError } from '../../core/util/errors.ts';
@@ -68,6 +68,8 @@ export interface RecordTask extends Planned {
 export interface ShrinkTask extends Planned {
   /** The run with its history, if sending it is faster than repeating it. */
   readonly original?: RunResult;
+  /** If the run has any other anomaly, that is the one to keep. */
+  readonly known?: readonly KnownViolation[];
   readonly maxRuns: number;
   /** See `ShrinkConfig.maxOperations`. */
   readonly maxOperations?: number;

@@ -1,6 +1,7 @@
 /** The description of a pattern, and what this run measured next to the figures of the pattern's source. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
+import { faultStartText } from '../../../harness/core/measure/fault-times.ts';
 import type { Breakdown } from '../../breakdown.ts';
 import type { FindingPage, FlawPage } from '../../finding-page.ts';
 import type { RunPage } from '../../run-page.ts';
@@ -102,7 +103,7 @@ export function RecoveryTable({ run, breakdown }: { run: RunPage; breakdown: Bre
     ${history.faults.map((fault) => {
       const recovered = recoveries.get(fault.id);
       const gap = recovered?.longestGap;
-      return html`<tr><td>${faultText(fault)}</td><td class="number">${timestampText(fault.from)}</td>
+      return html`<tr><td>${faultText(fault)}</td><td class="number">${faultStartText(fault, timestampText)}</td>
         <td class="number">${fault.until === undefined ? 'not healed' : timestampText(fault.until)}</td>
         <td class="number">${gap === undefined ? '–' : gap.to === undefined ? `${durationText(breakdown.loadEnd - gap.from)} (until the load ended)` : durationText(gap.to - gap.from)}</td>
         <td class="number">${recovered?.afterHeal === undefined ? '–' : durationText(recovered.afterHeal)}</td>

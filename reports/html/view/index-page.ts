@@ -14,7 +14,7 @@ import { groupPairs, testedText } from '../../fault-coverage.ts';
 import { isSabotage, pageName, testStatus, totalsOf } from '../../model.ts';
 import { changeLabel, changeOfEntry, changeOfPattern, mostUrgentFirst } from '../../nights/changes.ts';
 import { ChangesSection, MeasurementsSection } from '../../nights/sections.ts';
-import { untestedServices } from '../../partial.ts';
+import { linesBesideKnown, untestedServices } from '../../partial.ts';
 import {
   displayStatuses,
   needsAttention,
@@ -46,7 +46,7 @@ export function IndexPage({ suite, mutations }: { suite: SuiteResult; mutations:
       <p class="crumb">pitchpole ${suite.version}, run ${suite.id}</p>
       <h1><span class="word"><span aria-hidden="true">${statusGlyph(worst)}</span> ${outcomesText(totals.statuses) || 'nothing was run'}</span></h1>
       ${suite.interrupted ? html`<p class="sentence">Interrupted: these are the results so far.</p>` : null}
-      ${gaps.map((gap) => html`<p class="sentence">${withCode(gap)}</p>`)}
+      ${[...gaps, ...linesBesideKnown(suite.findings).map(sentence)].map((gap) => html`<p class="sentence">${withCode(gap)}</p>`)}
       ${(suite.warnings ?? []).map(warningOf)}
       <dl class="facts">${factsOf(suite).map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
     </header>

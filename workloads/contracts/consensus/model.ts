@@ -17,7 +17,8 @@ import { abstained, type Checker } from '../../../harness/core/model/verdict.ts'
 import { append } from '../../append.ts';
 import type { Given } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';
-import { countingLostKeys } from '../parts/rows/losses.ts';
+import { pastKnownStaleReads } from '../parts/rows/known-stale-reads.ts';
+import { namingLosses } from '../parts/rows/losses.ts';
 import { hooksOf } from '../parts/rows/timeline.ts';
 import { sameVersions } from '../parts/rows/versions.ts';
 import type { Promises } from './options.ts';
@@ -26,8 +27,8 @@ import { failoverTime, majorityServes } from './rules/outages.ts';
 import { growingTerms } from './rules/terms.ts';
 
 export const model = (given: Given<Promises>): Checker[] => [
-  countingLostKeys(linearizableKeys),
-  linearizableLists,
+  namingLosses(pastKnownStaleReads(linearizableKeys)),
+  namingLosses(pastKnownStaleReads(linearizableLists), 'list'),
   sameVersions,
   splitBrain({ signs: 2 }),
   growingTerms,

@@ -4,6 +4,7 @@ import type { Invocation, NodeId } from '../../../harness/core/model/types.ts';
 import { successesOf } from '../parts/history.ts';
 import { hasWorked } from '../parts/restarts.ts';
 import { unusedKey } from '../parts/rows/key-names.ts';
+import { rereadMissing } from '../parts/rows/lost-writes.ts';
 import { inBatches, unusedValue } from '../parts/rows/rows.ts';
 import { onePerKey, readOf } from './scenarios/group.ts';
 
@@ -28,4 +29,5 @@ export async function recover(controls: RecoveryControls): Promise<void> {
   for (const action of new Set(writes.map((write) => write.action))) {
     await serve(() => ({ action, key: unusedKey(controls), input: unusedValue(controls) }));
   }
+  await rereadMissing(controls);
 }

@@ -12,12 +12,13 @@
 import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
 import type { History, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import { abstained, type Checker, invalid, valid } from '../../../harness/core/model/verdict.ts';
+import { groupsOf } from '../../../harness/core/util/groups.ts';
 import type { Candidate, Given } from '../parts/definition.ts';
 import { endOf, injected, isOk } from '../parts/history.ts';
 import { callsOf, hasSucceeded } from '../parts/hooks.ts';
 import { limit, transitMargin } from '../parts/limits.ts';
 import { recoveryTime } from '../parts/restarts.ts';
-import { countingLostKeys } from '../parts/rows/losses.ts';
+import { namingLosses } from '../parts/rows/losses.ts';
 import { freshReads, writtenValues } from '../parts/rows/reads.ts';
 import { countWhile, runningMax } from '../parts/sorted.ts';
 import { lagOf, type Promises } from './options.ts';
@@ -35,7 +36,7 @@ const rulesOnRows = ({ promises, service }: Pick<Given<Promises>, 'promises' | '
     ...(promises.lag === undefined ? [] : [entries(promises)]),
     ...(lagOf(promises) > 0 ? [indexLag(promises, recoveryTime(service))] : []),
     writtenValues,
-    countingLostKeys(freshReads),
+    namingLosses(freshReads),
   ].map((rule) => ({ ...rule, check: (history) => rule.check(rowByRow(history)) }));
 
 export function candidates({ promises }: Given<Promises>, history: History): Candidate[] {
@@ -54,9 +55,11 @@ export const entries = (promises: Promises): Checker => ({
   check(history) {
     const searches = searchesOf(history, promises);
     if (searches.length === 0) return abstained(name, 'no search succeeded');
-    const anomalies = mismatchesOf(history, searches)
-      .filter(({ kind }) => lagOf(promises) === 0 || kind === 'Phantom')
-      .slice(0, maxReported)
+    const mismatches = mismatchesOf(history, searches).filter(
+      ({ kind }) => lagOf(promises) === 0 || kind === 'Phantom',
+    );
+    const anomalies = groupsOf(mismatches, ({ kind }) => kind)
+      .flatMap((same) => same.slice(0, maxReported))
       .map(({ kind, seen, key, search, operations }) => ({
         name: `${kind.toLowerCase()}-entry`,
         because: `${kind} entry: ${seen}.`,

@@ -44,7 +44,7 @@ const members = z
   .nullable()
   .transform((found) => found ?? [])
   .describe('a list of numbers');
-const missed = ['stale-read', 'nonlinearizable', 'no-quorum'];
+const missed = ['stale-read', 'lost-write', 'nonlinearizable', 'no-quorum'];
 
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'quorum',

@@ -9,7 +9,8 @@
 import { linearizable } from '../../../checkers/consistency/linearizable.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import type { Given } from '../parts/definition.ts';
-import { countingLostKeys } from '../parts/rows/losses.ts';
+import { pastKnownStaleReads } from '../parts/rows/known-stale-reads.ts';
+import { namingLosses } from '../parts/rows/losses.ts';
 import { freshReads, writtenValues } from '../parts/rows/reads.ts';
 import { sameVersions } from '../parts/rows/versions.ts';
 import type { Promises } from './options.ts';
@@ -23,8 +24,8 @@ export function model(given: Given<Promises>): Checker[] {
     writtenValues,
     sameVersions,
     addedMembers,
-    ...(consistency === 'eventual' ? [] : [countingLostKeys(freshReads), keptMembers]),
-    ...(consistency === 'linearizable' ? [registers] : []),
+    ...(consistency === 'eventual' ? [] : [namingLosses(freshReads), keptMembers]),
+    ...(consistency === 'linearizable' ? [pastKnownStaleReads(registers)] : []),
     quorumSizes(given),
     availability(given),
     repairTime(given),

@@ -4,6 +4,7 @@ import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { Given } from '../parts/definition.ts';
 import { isOk } from '../parts/history.ts';
 import { unusedKey } from '../parts/rows/key-names.ts';
+import { rereadMissing } from '../parts/rows/lost-writes.ts';
 import { mustDelete } from '../parts/rows/must-delete.ts';
 import { inBatches, unusedValue } from '../parts/rows/rows.ts';
 import { type Promises, storageOf } from './options.ts';
@@ -24,6 +25,7 @@ export async function recover(controls: RecoveryControls, given: Given<Promises>
     ...reads.flatMap((read) => serving(read.action).map((node) => ({ ...read, node }))),
   ];
   await inBatches(requests, (request) => mustServe(() => ({ ...request, input: null })));
+  if (given.promises.consistency !== 'eventual') await rereadMissing(controls);
   for (const node of serving('write')) {
     const key = unusedKey(controls);
     await mustServe(() => ({ action: 'write', key, input: unusedValue(controls), node }));

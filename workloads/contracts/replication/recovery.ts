@@ -1,6 +1,7 @@
 /** After the faults, there is one primary, every member returns its data, and a new write reaches all of them. */
 import type { RecoveryControls } from '../../../harness/core/model/steps.ts';
 import type { History, Json, Nanos, NodeId } from '../../../harness/core/model/types.ts';
+import { newAnomaliesIn } from '../../../harness/core/test/known.ts';
 import type { Given } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';
 import { callsOf, hasSucceeded } from '../parts/hooks.ts';
@@ -25,7 +26,7 @@ export async function recover(controls: RecoveryControls, given: Given<Promises>
   )
     return;
   // Members that have diverged may never agree again, and waiting for that would add nothing to the failure.
-  if (model(given).some(({ check }) => check(history).valid === 'invalid')) return;
+  if (model(given).some((rule) => newAnomaliesIn(history, rule).length > 0)) return;
   const plain = replicaSetOf(controls, given);
   const set: ReplicaSet = { ...plain, insist: mustServe, primary: () => requirePrimary(controls, plain.members) };
   const answering = new Set(

@@ -32,6 +32,12 @@ const needsConsumers: Need<Promises> = {
   isMet: ({ promises }) => promises.consumers !== undefined,
 };
 
+/** A plain queue gets one reason for all that it skips. */
+const onlyWithConsumers = (need: Need<Promises>): Need<Promises> => ({
+  ...need,
+  isMet: (given) => !needsConsumers.isMet(given) || need.isMet(given),
+});
+
 export const scenario = ({
   rounds,
   nemeses,
@@ -40,7 +46,7 @@ export const scenario = ({
   ...rest
 }: EventsScenario): ScenarioDefinition<Promises> => ({
   ...rest,
-  needs: [needsConsumers, ...needs],
+  needs: [needsConsumers, ...needs.map(onlyWithConsumers)],
   plan: (given) => ({
     duration: seconds(1) + rounds * (seconds(2) + given.promises.deliversWithin),
     nemeses: ['kill', ...(given.promises.dependency ? ['dependency'] : []), ...(nemeses?.(given.promises) ?? [])],

@@ -2,16 +2,19 @@
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { RecoveryControls, StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Invocation, Nanos, Operation } from '../../../../harness/core/model/types.ts';
+import { isKnown } from '../../../../harness/core/test/known.ts';
 import { Refusal } from '../../../../harness/core/util/errors.ts';
 import type { Given, ScenarioDefinition } from '../../parts/definition.ts';
 import { errorOf, isOk } from '../../parts/history.ts';
 import { callsOf, completeHook, hasSucceeded, recoverHook } from '../../parts/hooks.ts';
 import { hasWorked, insist, recoveryTime } from '../../parts/restarts.ts';
+import { rereadMissing } from '../../parts/rows/lost-writes.ts';
 import { mustDelete } from '../../parts/rows/must-delete.ts';
 import { inBatches } from '../../parts/rows/rows.ts';
 import { tryOut } from '../../parts/try-out.ts';
 import { model } from '../model.ts';
 import { lagOf, type Promises } from '../options.ts';
+import { rowByRow } from '../rules/bulk.ts';
 import { keysIn, lateWrites, matches } from '../rules/mismatches.ts';
 
 export type Table = ReturnType<typeof tableOf>;
@@ -58,6 +61,7 @@ export async function recover(controls: RecoveryControls, given: Given<Promises>
   const has = (action: string): boolean => hasWorked(soFar(), action);
   const table = tableOf(controls, { ...given, has }, (invocation) => mustServe(() => invocation));
   await table.readAll();
+  await rereadMissing(controls, rowByRow(soFar()));
   await recoverHook(controls, 'rebuild', recoveryTime(given.service));
   await table.finishRebuild();
   await table.compare();
@@ -132,8 +136,11 @@ function tableOf(
         if (hasAgreed) return;
         if (now() - startedAt < lagOf(promises)) continue;
         const isLate = now() - startedAt > recoveryTime(service) + lagOf(promises) + lateWrites;
-        if (isLate || model(given).some((checker) => checker.check(soFar()).valid === 'invalid'))
-          giveUp('the index did not come to agree with the table');
+        const anomalies = model(given).flatMap((checker) => checker.check(soFar()).anomalies);
+        const hasNew = anomalies.some((anomaly) => !isKnown(anomaly, soFar().header.changed?.known));
+        // With a known failure they may never agree, and the steps must still get to their faults.
+        if (anomalies.length > 0 && !hasNew && (isLate || lagOf(promises) === 0)) return;
+        if (isLate || hasNew) giveUp('the index did not come to agree with the table');
       }
     },
     /** Writes the rows in turn, and searches, until the work is done. A writer stops at an unknown outcome, and leaves that row as it is. */

@@ -6,11 +6,13 @@ import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
 import { endOf, successesOf } from '../../parts/history.ts';
 import { countingLostKeys } from '../../parts/rows/losses.ts';
+import { lossesIn } from '../../parts/rows/lost-writes.ts';
 import {
   ageAt,
   describeMiss,
   explainerOf,
   lastReadsOf,
+  type Read,
   staleReads,
   writesByKey,
   writtenValues,
@@ -67,12 +69,18 @@ const lostWrites = (staleness: Nanos): Checker =>
     anomaly: 'lost-write',
     what: 'keys',
     cases: (history) =>
-      lastReadsOf(history).map((read) => {
+      readsThatShowLosses(history).map((read) => {
         const write = read.missed.find((one) => ageAt(read, one) > staleness);
         const operations = write ? [write.index, read.index] : [];
         return { at: read.calledAt, operations, breach: write && `Lost write: ${describeMiss(read, write)}.` };
       }),
   });
+
+/** The last read of each key, and those of a loss that a later write has covered up. */
+function readsThatShowLosses(history: History): Read[] {
+  const reads = [...lastReadsOf(history), ...lossesIn(history).map(({ read }) => read)];
+  return [...new Map(reads.map((read) => [read.index, read])).values()];
+}
 
 /** A scan is a read of every key that shows only whether it has a value. */
 const scans = (promises: Promises): Checker =>

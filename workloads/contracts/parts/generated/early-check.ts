@@ -5,6 +5,7 @@
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { History, Nanos } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
+import { newAnomaliesIn } from '../../../../harness/core/test/known.ts';
 import { countWhile } from '../sorted.ts';
 
 /** The whole history is checked whenever it has grown by this factor. */
@@ -14,7 +15,7 @@ const firstEpisodes = 5;
 /** With more operations, that would block the controller for seconds. */
 const largestWhole = 200_000;
 
-/** Returns a function that says whether a rule fails now. Call it while no operation is open. */
+/** Returns a function that says whether a rule has a violation that is not a known failure. Call it while no operation is open. */
 export function createEarlyCheck({ rules, soFar, now, sleep }: StepControls): () => Promise<boolean> {
   /** The rules that have failed on an end alone, and so need the whole history. */
   const needWhole = new Set<Checker>();
@@ -39,11 +40,11 @@ export function createEarlyCheck({ rules, soFar, now, sleep }: StepControls): ()
     checkedAt.push(now());
     const end = endOfHistory(whole, from, firstUses);
     const failsAtEnd = (rule: Checker): boolean =>
-      rule.check(end).anomalies.some(({ at }) => at === undefined || at >= lastFrom);
+      newAnomaliesIn(end, rule).some(({ at }) => at === undefined || at >= lastFrom);
 
     for (const rule of rules) {
       const isSuspect = !isWholeDue && !needWhole.has(rule) && failsAtEnd(rule);
-      if ((isWholeDue || isSuspect) && rule.check(soFar()).valid === 'invalid') return true;
+      if ((isWholeDue || isSuspect) && newAnomaliesIn(soFar(), rule).length > 0) return true;
       if (isSuspect) needWhole.add(rule);
       await sleep(0);
     }

@@ -1,9 +1,9 @@
-/** Says how many keys are affected when reads miss acknowledged writes. */
+/** Says whether reads that miss acknowledged writes show a loss, and how many keys are affected. */
 import { remarked } from '../../../../checkers/lib/losses.ts';
 import { counted, formatCount } from '../../../../harness/core/measure/format.ts';
-import type { Operation } from '../../../../harness/core/model/types.ts';
-import type { Checker } from '../../../../harness/core/model/verdict.ts';
-import { lastReadsOf } from './reads.ts';
+import type { Anomaly, Checker } from '../../../../harness/core/model/verdict.ts';
+import { asWrite, type Loss, lossesIn } from './lost-writes.ts';
+import { describeMiss, lastReadsOf } from './reads.ts';
 
 export const countingLostKeys = (checker: Checker): Checker => ({
   ...checker,
@@ -18,7 +18,35 @@ export const countingLostKeys = (checker: Checker): Checker => ({
   },
 });
 
-function asWrite(operation: Operation): Operation {
-  const { action, input } = operation;
-  return action === 'cas' && Array.isArray(input) ? { ...operation, action: 'write', input: input[1] } : operation;
+const maxReported = 20;
+
+/**
+ * Adds `lost-write` to the verdict of a rule about reads, and counts the keys. It changes no verdict that passes.
+ *
+ * @param action the reads that the rule checks
+ */
+export const namingLosses = (checker: Checker, action = 'read'): Checker =>
+  countingLostKeys({
+    ...checker,
+    check(history) {
+      const verdict = checker.check(history);
+      if (verdict.valid !== 'invalid') return verdict;
+      const losses = lossesIn(history).filter(({ read }) => read.action === action);
+      const anomalies = losses.slice(0, maxReported).map(anomalyOf);
+      if (anomalies[0] === undefined) return verdict;
+      return { ...verdict, summary: anomalies[0].because, anomalies: [...anomalies, ...verdict.anomalies] };
+    },
+  });
+
+function anomalyOf({ write, read }: Loss): Anomaly {
+  const seen =
+    write.action === 'append'
+      ? `${read.node} returned ${read.key} without ${write.input}, which ${write.node} had acknowledged`
+      : describeMiss(read, write);
+  return {
+    name: 'lost-write',
+    because: `Lost write: ${seen}.`,
+    operations: [write.index, read.index],
+    at: read.calledAt,
+  };
 }

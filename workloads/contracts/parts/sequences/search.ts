@@ -3,6 +3,7 @@
 import { counted, formatCount } from '../../../../harness/core/measure/format.ts';
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Checker, Verdict } from '../../../../harness/core/model/verdict.ts';
+import { isKnown } from '../../../../harness/core/test/known.ts';
 import { groupsOf } from '../../../../harness/core/util/groups.ts';
 import { injected } from '../history.ts';
 import { createNames } from '../keys.ts';
@@ -62,7 +63,7 @@ export async function searchSequences<Move>(
   }
   function summary(): string {
     const played = counted(counts.played, 'sequence');
-    if (search.failures.size > 0) return `the search played ${played}`;
+    if (hasNewFailure(search)) return `the search played ${played}`;
     const dropped = `${formatCount(counts.unconfirmed)} of ${played} had a timing failure that did not recur`;
     if (counts.unconfirmed > maxUnconfirmedShare * counts.played)
       giveUp(`${dropped}: use a quieter host, or longer times`);
@@ -76,7 +77,7 @@ export async function searchSequences<Move>(
   const canceled = soFar().operations.filter(mayBeCanceled);
   if (canceled.length > 0) proof += `; ${counted(canceled.length, 'call')} met a cancellation`;
   // Pauses come last, because many rules hold only until the first fault.
-  if (drawsSituations(controls) && search.failures.size === 0) {
+  if (drawsSituations(controls) && !hasNewFailure(search)) {
     const rounds = pausedRounds(draws);
     controls.note(pausesNote, null);
     await playAll(rounds);
@@ -119,7 +120,7 @@ async function examine<Move>(search: Search<Move>, round: readonly Play<Move>[])
     const [suspect] = alike;
     const { rule, anomaly } = suspect.problem;
     // The run fails anyway, so a rule that could not decide is not worth the time.
-    if (anomaly === undefined && failures.size > 0) continue;
+    if (anomaly === undefined && hasNewFailure(search)) continue;
     const { recurs, isSettled, repeats } = await repeat(search, alike);
     if (!isSettled) recurring.add(rule);
     if (recurs && anomaly !== undefined) record(suspect);
@@ -149,6 +150,12 @@ function newSuspectsIn<Move>(plays: readonly Play<Move>[], { controls, failures 
     const isProven = anomalies.some(({ name }) => name === problem.anomaly?.name);
     return { play, problem: isProven ? problem : { rule: problem.rule } };
   });
+}
+
+/** Whether the run fails even with `knownFailures`. */
+function hasNewFailure<Move>({ controls, failures }: Search<Move>): boolean {
+  const known = controls.soFar().header.changed?.known;
+  return [...failures.values()].some(({ problem: { anomaly } }) => anomaly === undefined || !isKnown(anomaly, known));
 }
 
 const kindOf = ({ problem }: Suspect<unknown>): string => `${problem.rule.name} ${problem.anomaly?.name}`;

@@ -1,7 +1,9 @@
 /**
- * The next node leaves before the last has caught up, so each bare majority must carry the data alone. Sometimes a majority leaves
- * at the same instant, and returns one by one.
+ * The next node leaves before the last has caught up, so each bare majority must carry the data alone. Sometimes a majority loses
+ * the leader at the same instant, and returns one by one.
  */
+
+import { runsWith } from '../../../../../harness/core/model/revision.ts';
 import type { InjectedFault, StepControls } from '../../../../../harness/core/model/steps.ts';
 import type { Nanos, NodeId } from '../../../../../harness/core/model/types.ts';
 import { alongside } from '../background.ts';
@@ -118,8 +120,7 @@ async function leaveTogether(outages: Outages): Promise<void> {
     .shuffle(nodes.filter((node) => node !== leader))
     .slice(0, Math.floor(nodes.length / 2) + 1)
     .map((node) => ({ node, nemesis: random.pick(nemeses) }));
-  const clauses = leavers.map(({ node, nemesis }) => `${node} ${verbs[nemesis]}`);
-  episode.announce(`All nodes are back. At the same instant, ${clauses.join(' and ')}. They return one by one.`);
+  episode.announce(describeLeaving(outages, leader, leavers));
 
   // On containers, faults are injected one after another. This one makes them begin together.
   const cut = leader === undefined ? undefined : await tryInject('partition', aimedAt('partition', leader));
@@ -133,6 +134,19 @@ async function leaveTogether(outages: Outages): Promise<void> {
   await sleep((0.5 + 1.5 * random.unit()) * reactsWithin);
   await bringBack(outages, mostAway(outages));
   await awaitMajority(replicas, presentOf(outages));
+}
+
+function describeLeaving(
+  outages: Outages,
+  leader: NodeId | undefined,
+  leavers: readonly { readonly node: NodeId; readonly nemesis: string }[],
+): string {
+  const leaving = leavers.map(({ node, nemesis }) => `${node} ${verbs[nemesis]}`).join(' and ');
+  if (!runsWith('leaderInRoundNotes', outages.episode.soFar().header))
+    return `All nodes are back. At the same instant, ${leaving}. They return one by one.`;
+  const start = leader === undefined ? leaving : `the leader ${leader} is cut off until ${leaving}`;
+  const returning = leavers.slice(0, leavers.length - mostAway(outages)).map(({ node }) => ` Then ${node} returns.`);
+  return `After all outages have ended, ${start}.${returning.join('')}`;
 }
 
 /** Ends the longest outages, until at most this many are left. */
