@@ -101,11 +101,13 @@ test('a wrong return type does not compile', () => {
   expectTypeOf({ acquire: () => 'yes', release() {} }).not.toExtend<LockModule>();
 });
 
-test("a retry of only some server errors is told the list that replaces '5xx'", async () => {
+test("a retry of only some server errors is told the list that replaces '5xx', and meets pauses if that failure is known", async () => {
   const source = `export async function call({ key, dependency }) {
     return dependency(key).catch((error) => (error.status >= 502 ? dependency(key) : Promise.reject(error)));
   }`;
   const contract = retry({ dependency: 'pay', attempts: 2, retriesOn: ['5xx'], usesAllAttempts: true });
-  const [result] = await runsOf(serviceOf({ 'a.mjs': source }, contract), 'generated');
+  const known = [{ anomaly: 'missing-retry' }];
+  const [result] = await runsOf(serviceOf({ 'a.mjs': source }, contract), 'generated', 1, { known });
+  expect(result?.run.history?.faults.map(({ nemesis }) => nemesis)).toContain('pause');
   expect(JSON.stringify(result?.run.verdicts)).toContain("`retriesOn: ['502', '503', '504']`");
 });

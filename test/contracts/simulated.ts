@@ -1,6 +1,6 @@
 /** Runs the scenarios of a service's contracts in the simulator. */
 
-import type { RunResult } from '../../harness/core/model/finding.ts';
+import type { Overrides, RunResult } from '../../harness/core/model/finding.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import { testsOf } from '../../harness/core/test/test.ts';
 import { runOnce } from '../../harness/run/run.ts';
@@ -22,12 +22,17 @@ interface ScenarioRun {
   readonly run: RunResult;
 }
 
-export async function runsOf(target: Target, scenario?: string, seed = 1): Promise<ScenarioRun[]> {
+export async function runsOf(
+  target: Target,
+  scenario?: string,
+  seed = 1,
+  overrides: Overrides = {},
+): Promise<ScenarioRun[]> {
   const runs: ScenarioRun[] = [];
   for (const pattern of target.patterns) {
     for (const test of testsOf(pattern).filter(({ name }) => name === (scenario ?? name))) {
       const run = await runOnce({
-        ...runConfigOf({ target, pattern, test }, 'sim'),
+        ...runConfigOf({ target, pattern, test }, 'sim', overrides),
         seed,
         registries: combine([target]),
       });
