@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { type Draft, fault, historyOf, info, ok } from '../../../../checkers/lib/history.fixture.ts';
-import { hookOutcomeNote } from '../../../../harness/core/model/steps.ts';
 import { decide } from '../../../../harness/core/test/decide.ts';
 import { missingEvidence } from './evidence.ts';
 
@@ -13,6 +12,7 @@ test.each<[string, string, Draft[]]>([
   ['slow', 'pass', [...unanswered('n2'), answered(50)]],
   ['partition', 'partial', unanswered('n2')],
   ['partition', 'pass', unanswered('n1')],
+  ['partition', 'pass', [...unanswered('n2'), { ...answered(50), node: 'n1' }]],
   ['kill', 'pass', unanswered('n2')],
 ])('timeouts under %s at n1: %s (case %#)', (nemesis, kind, operations) => {
   const faults = [fault(nemesis, ['n1'], 10, 100)];
@@ -20,8 +20,10 @@ test.each<[string, string, Draft[]]>([
   expect(decide(missingEvidence(history)).kind).toBe(kind);
 });
 
-test('a hook that never succeeds is named', () => {
-  const data = { action: 'trim', type: 'fail' };
-  const history = historyOf({ events: [{ at: 0, node: 'n1', kind: 'note', name: hookOutcomeNote, data }] });
-  expect(missingEvidence(history)).toEqual([{ kind: 'failed-hook', because: expect.stringContaining('trim') }]);
+test('a hook that never succeeds is named, unless a fault can explain each failure', () => {
+  const call = fault('hook', ['n1'], 20, 30, { options: { action: 'trim' } });
+  expect(missingEvidence(historyOf({ faults: [call] }))).toEqual([
+    { kind: 'failed-hook', because: expect.stringContaining('trim') },
+  ]);
+  expect(missingEvidence(historyOf({ faults: [fault('kill', ['n1'], 10, 100), call] }))).toEqual([]);
 });

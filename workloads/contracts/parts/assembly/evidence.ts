@@ -4,9 +4,10 @@ import { hasErrorKind } from '../../../../harness/core/measure/outcomes.ts';
 import type { History, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import { type Concern, concernsOf } from '../../../../harness/core/test/decide.ts';
 import { groupsOf } from '../../../../harness/core/util/groups.ts';
-import { hookGaps } from '../generated/proof.ts';
-import type { Injected } from '../history.ts';
-import { calledIn, faultsOf, overlaps } from '../rows/timeline.ts';
+import { describeFailedHook } from '../generated/proof.ts';
+import { type Injected, isOk } from '../history.ts';
+import { callsOf, hasSucceeded } from '../hooks.ts';
+import { calledIn, faultsOf, hooksOf, overlaps } from '../rows/timeline.ts';
 
 /** Fewer requests were not what the scenario is about. */
 const minRequests = 3;
@@ -25,10 +26,21 @@ export function missingEvidence(history: History): Concern[] {
     .filter(isSilence)
     .map(([{ action }]) => `no \`${action}\` was answered during a partition, even on its larger side`);
   return [
-    ...concernsOf('failed-hook', hookGaps(history)),
+    ...concernsOf('failed-hook', failedHooksIn(history).map(describeFailedHook)),
     ...concernsOf('no-evidence', ofMildFaults),
     ...concernsOf('not-tried', ofPartitions),
   ];
+}
+
+/** The hooks that never succeeded, although they were called while no fault was in place. */
+function failedHooksIn(history: History): string[] {
+  const faults = faultsOf(history);
+  const isUndisturbed = ({ from, until: to }: Injected): boolean =>
+    !faults.some((fault) => overlaps(fault, { from, to }));
+  return [...new Set(hooksOf(history).map(({ options }) => String(options.action)))].filter((action) => {
+    const calls = callsOf(history, action);
+    return !calls.some(hasSucceeded) && calls.some(isUndisturbed);
+  });
 }
 
 const isSilence = (requests: readonly Operation[]): boolean =>
@@ -38,7 +50,7 @@ const isSilence = (requests: readonly Operation[]): boolean =>
 const wasAnswered = ({ completion }: Operation): boolean =>
   completion.type !== 'info' && !hasErrorKind(completion, 'timeout') && !hasErrorKind(completion, 'unreachable');
 
-/** The requests that began and ended under one fault of this nemesis and no other, at the nodes that it leaves able to serve. */
+/** The requests that began and ended under one fault of this nemesis and no other. At a node that is cut off, only successes count. */
 function requestsDuring(history: History, nemesis: string): Operation[] {
   const faults = faultsOf(history);
   return faults
@@ -48,13 +60,12 @@ function requestsDuring(history: History, nemesis: string): Operation[] {
       const others = faults.filter((other) => other !== fault && overlaps(other, interval));
       const { nodes: all } = history.header;
       const nodes = nemesis === 'partition' ? largerSideOf(fault, all) : all;
-      return calledIn(history.operations, interval).filter(
-        ({ node, calledAt: from, returnedAt: to }) =>
-          nodes.includes(node) &&
-          to !== undefined &&
-          to <= fault.until &&
-          !others.some((other) => overlaps(other, { from, to })),
-      );
+      return calledIn(history.operations, interval)
+        .filter((request) => nodes.includes(request.node) || isOk(request))
+        .filter(
+          ({ calledAt: from, returnedAt: to }) =>
+            to !== undefined && to <= fault.until && !others.some((other) => overlaps(other, { from, to })),
+        );
     });
 }
 

@@ -58,8 +58,10 @@ export function proofOf({ soFar, giveUp }: StepControls, expectsFaults: boolean)
 export function hookGaps(history: History): string[] {
   return groupsOf(notesOf<HookOutcome>(history, hookOutcomeNote), ({ action }) => action)
     .filter((outcomes) => outcomes.every(({ type }) => type !== 'ok'))
-    .map(([{ action }]) => `the hook \`${action}\` never succeeded`);
+    .map(([{ action }]) => describeFailedHook(action));
 }
+
+export const describeFailedHook = (action: string): string => `the hook \`${action}\` never succeeded`;
 
 /** "3 kill, 2 pause" */
 function tally(faults: readonly Fault[]): string {
