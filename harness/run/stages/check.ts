@@ -55,7 +55,9 @@ export function check(
   const undecided = checked.verdicts.find(({ valid }) => valid === 'unknown');
   // As a problem, it is not outvoted by the seeds that pass.
   if (unsimulated !== undefined && undecided !== undefined)
-    problems.unshift(`${unsimulated}, so check this with \`-w docker\`: ${undecided.summary}`);
+    problems.unshift(
+      `${unsimulated}, so check this with \`-w docker\`, or list under \`ignore\` in \`programs\` what the service works without: ${undecided.summary}`,
+    );
   const { noFault, gaps } = untestedIn(history, config, clientNodes);
   const endedEarly = interrupted || stoppedAt !== undefined;
   const tooLittle = noFault ?? (endedEarly ? undefined : whyTooLittle(config, { history, ...checked, isExhausted }));

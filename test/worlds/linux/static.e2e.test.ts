@@ -53,6 +53,11 @@ describe.skipIf(lacksLinux('a simulated static program'))('a static program', { 
     expect([code, out]).toEqual([2, expect.stringContaining('the simulator lacks the system call `inotify_init1`')]);
   });
 
+  test('passes only in part if no power loss could reach its files', async () => {
+    const { code, out } = await run([...powerLoss, '--fail-on', 'partial'], await storeThat('strays'));
+    expect([code, out]).toEqual([2, expect.stringContaining('no node had a file in its `dataFolder`')]);
+  });
+
   test('needs a C compiler', async () => {
     const folder = await storeThat();
     const { code, err } = await run(powerLoss, folder, { CC: 'absent', XDG_CACHE_HOME: folder });

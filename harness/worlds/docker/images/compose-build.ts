@@ -36,7 +36,9 @@ export async function buildImages(
       continue;
     const provide = async (): Promise<void> => {
       if (!rebuild && (await isAvailable(compose, setting, options))) {
-        options.progress?.(`using the existing image ${compose.image} (after a change, rebuild it or add \`--build\`)`);
+        options.progress?.(
+          `using the existing image ${compose.image} (after a change, rebuild it or, with \`-w docker\`, add \`--build\`)`,
+        );
         return;
       }
       if (isOffline(options)) await refuseDownloads(build, compose, options);

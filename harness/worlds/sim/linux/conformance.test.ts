@@ -54,6 +54,7 @@ describe.skipIf(lacksLinux('the conformance of simulated system calls'))('as on 
     'processes',
     'identity',
     'unix_sockets',
+    'passed_descriptors',
     'interfaces',
   ])('%s, whatever the schedule', async (name) => {
     for (const seed of seeds) await expectSame([name], { seed });

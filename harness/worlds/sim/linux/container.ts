@@ -64,9 +64,18 @@ export class Container implements RunningProgram {
       link.add(type, values, bytes);
       this.wake();
     };
-    const gaps = new Gaps(machine, options.ignoredCalls ?? []);
+    const gaps = new Gaps(machine, options.ignoredGaps ?? []);
     this.machine = machine;
-    this.system = { ...parts, link, locks, files, mappings: new Mappings(files), gaps, post };
+    this.system = {
+      ...parts,
+      link,
+      locks,
+      files,
+      mappings: new Mappings(files),
+      processes: this.processes,
+      gaps,
+      post,
+    };
     this.sockets = new Sockets(this.system);
     this.postRun = machine.event(() => this.run());
     this.enter(() => this.boot());

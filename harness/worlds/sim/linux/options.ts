@@ -16,8 +16,8 @@ export interface LinuxOptions {
   readonly dataFolder?: string | undefined;
   /** A command that exits with 0 once the program is ready. */
   readonly healthCheck?: readonly string[] | undefined;
-  /** System calls that the simulator lacks, and without which the program is known to work. */
-  readonly ignoredCalls?: readonly string[];
+  /** System calls and files that the simulator lacks, and without which the program is known to work. */
+  readonly ignoredGaps?: readonly string[];
 }
 
 export interface LayerMount {

@@ -45,6 +45,13 @@ describe.skipIf(lacksLinux('simulated Linux programs'))('a Linux program', { tim
     expect(bed.printed()).toEqual(['a: Read-only file system', 'a: No such file or directory', '/tmp/b = 0']);
   });
 
+  test('finds /dev/shm empty after a restart, but not /tmp', async () => {
+    const bed = await runCase(['make_folders', '/dev/shm/a', '/tmp/a']);
+    bed.restart('n1');
+    await bed.runUntil(() => bed.exits.length === 2);
+    expect(bed.printed().slice(2)).toEqual(['/dev/shm/a = 0', '/tmp/a: File exists']);
+  });
+
   test('ends at a signal', async () => {
     const bed = await startCase(['store']);
     await bed.run(100);
@@ -58,9 +65,15 @@ describe.skipIf(lacksLinux('simulated Linux programs'))('a Linux program', { tim
     expect([bed.exits[0]?.status, ...bed.printed()]).toEqual([127, 'exec absent: no such file or directory']);
   });
 
+  test('has a missing file of /proc noted if it complains about it', async () => {
+    expect([...(await runCase(['read_files', '/proc/uptime', '/proc/net/tcp'])).gaps]).toEqual([
+      'the file `/proc/net/tcp`',
+    ]);
+  });
+
   test('has a missing call noted, unless the user has accepted that', async () => {
     expect([...(await runCase(['watch'])).gaps]).toEqual(['the system call `inotify_init1`']);
-    const accepted = await runCase(['watch'], { ignoredCalls: ['inotify_init1'] });
+    const accepted = await runCase(['watch'], { ignoredGaps: ['inotify_init1'] });
     expect([accepted.gaps.size, accepted.substitutions.size]).toEqual([0, 1]);
   });
 

@@ -19,8 +19,13 @@ export async function linuxProgram(options: LinuxOptions): Promise<LinuxProgram>
   let tree: Tree | undefined;
   let cpus: number | undefined;
   let container: Container | undefined;
+  const wipe = (): void => {
+    tree = undefined;
+  };
   return {
-    description: options.command[0] ?? '',
+    // Disk faults would reach none of its files, so they are skipped.
+    ...(options.dataFolder === undefined && { storage: { wipe } }),
+    description: `${options.command[0]}${options.dataFolder === undefined ? ' without a `dataFolder`' : ''}`,
     // A drive writes a sector completely or not at all, and the logs of databases rely on that.
     diskOptions: { survive: 0.5, tear: 0 },
     start(machine) {

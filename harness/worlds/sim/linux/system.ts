@@ -1,4 +1,5 @@
 /** The simulator's share of one running container: what its system calls work on. */
+import type { Random } from '../../../core/util/random.ts';
 import type { Machine } from '../programs/machine.ts';
 import type { Inode } from './files/inode.ts';
 import type { Locks } from './files/locks.ts';
@@ -20,6 +21,7 @@ export interface System {
   readonly files: OpenFiles;
   readonly mappings: Mappings;
   readonly locks: Locks;
+  readonly processes: ReadonlyMap<number, Process>;
   /** Queues an event for the kernel, and lets it run. */
   post(type: CommandType, values: readonly number[], bytes?: Uint8Array): void;
 }
@@ -37,6 +39,9 @@ export interface Process {
   executable: string;
   args: readonly string[];
 }
+
+export const randomBytes = (random: Random, size: number): Uint8Array =>
+  new Uint8Array(size).map(() => random.int(0, 255));
 
 export const memorySize = 4 * 2 ** 30;
 

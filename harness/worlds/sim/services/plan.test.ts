@@ -127,7 +127,7 @@ test.each<[Settings, ServiceProgram]>([
 ])('any other container runs its own Linux program (%#)', (container, program) => {
   expect(plan(container, { ...program, ignore: ['inotify_init1'] })).toMatchObject({
     kind: 'linux',
-    ignoredCalls: ['inotify_init1'],
+    ignoredGaps: ['inotify_init1'],
   });
   expect(refusalOf(() => plan(container, { ...program, args: [] }))).toContain('`args` does not apply');
 });

@@ -1,12 +1,11 @@
 /** The contents of open files: reading, writing, seeking, resizing and syncing. */
-import type { Random } from '../../../../core/util/random.ts';
 import { Errno, hex, isFile, isFolder, Missing, Seek } from '../abi.ts';
 import { resizeContent, syncContents, writeContent } from '../files/contents.ts';
 import type { Inode } from '../files/inode.ts';
 import { existing } from '../files/lookup.ts';
 import { canWrite, type OpenFile } from '../files/open-files.ts';
 import type { Values } from '../link/protocol.ts';
-import type { System } from '../system.ts';
+import { randomBytes, type System } from '../system.ts';
 import { Open } from '../x86-64.ts';
 import type { Call, Handlers, Reply } from './call.ts';
 
@@ -71,9 +70,6 @@ export function write(system: System, [handle, offset, flags, thread]: Values, b
   if (offset === ownPosition) file.position = start + written;
   return flags & Open.dataSync ? syncContents(system, [inode], thread, written) : written;
 }
-
-export const randomBytes = (random: Random, size: number): Uint8Array =>
-  new Uint8Array(size).map(() => random.int(0, 255));
 
 export function positionFor({ inode, position }: OpenFile, offset: number, whence: number): number {
   if (whence === Seek.start) return offset;

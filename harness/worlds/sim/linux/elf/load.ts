@@ -3,9 +3,9 @@ import { longs, Mapping, Protection, roundUp } from '../abi.ts';
 import type { Caller } from '../calls/call.ts';
 import { ticksPerSecond } from '../calls/limits.ts';
 import { mapFile, mapZeros } from '../calls/mapping.ts';
-import { randomBytes } from '../calls/read-write.ts';
 import type { Inode } from '../files/inode.ts';
 import type { System } from '../system.ts';
+import { randomBytes } from '../system.ts';
 import { machineName, Open, pageSize, stackSize, stackTop } from '../x86-64.ts';
 import { type Elf, programHeaderSize, type Segment } from './elf.ts';
 

@@ -1,13 +1,9 @@
-/** Finds files as one process sees them: the container's tree, with its own `/proc/self`. */
-import { isWithin } from '../../node/fs/paths.ts';
+/** Finds files as one process sees them: the container's tree, with its own view of `/proc`. */
 import { Errno, isFolder } from '../abi.ts';
 import type { Caller } from '../calls/call.ts';
-import { linkEntry } from '../image/layer.ts';
 import { Inode } from './inode.ts';
-import { procSelf } from './proc-self.ts';
+import { procEntry, procNames } from './proc.ts';
 import { type Place, walk } from './walk.ts';
-
-const self = '/proc/self';
 
 /** @param folder where a relative path starts */
 export function lookUp(caller: Caller, folder: Inode, given: string, followsLast: boolean): Place<Inode> {
@@ -30,15 +26,11 @@ export function existing({ found }: Place<Inode>): Inode {
 }
 
 export function inodeAt(caller: Caller, path: string): Inode | undefined {
-  if (path === `/proc/${caller.process.id}`) return new Inode(1, path, linkEntry('self'));
-  if (!path.startsWith(`${self}/`)) return caller.system.tree.find(path);
-  const inner = path.slice(self.length);
-  const entry = procSelf(caller, inner).find(inner);
-  return entry && new Inode(1, path, entry);
+  const entry = path.startsWith('/proc/') ? procEntry(caller, path) : undefined;
+  return entry === undefined ? caller.system.tree.find(path) : new Inode(1, path, entry);
 }
 
-export function namesIn(caller: Caller, folder: string): readonly string[] {
-  if (!isWithin(folder, self)) return caller.system.tree.list(folder);
-  const inner = folder.slice(self.length) || '/';
-  return procSelf(caller, inner).list(inner);
-}
+export const namesIn = (caller: Caller, folder: string): readonly string[] => [
+  ...caller.system.tree.list(folder),
+  ...procNames(caller, folder),
+];

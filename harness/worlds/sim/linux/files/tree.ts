@@ -47,9 +47,10 @@ export class Tree {
     machine.disk.settleDirectory();
   }
 
-  /** Each start of the program has its own view of the machine. */
+  /** Begins a start of the program. As in a restarted container, the files that were only in memory are gone. */
   attach(machine: Machine): void {
     this.machine = machine;
+    for (const path of this.otherDisk.list()) if (isWithin(path, '/dev')) this.otherDisk.remove(path);
   }
 
   /** The wall clock, in nanoseconds since 1970. */

@@ -1,4 +1,4 @@
-/** The files that Docker and Linux add to a container. Those of a process are in `../files/proc-self.ts`. */
+/** The files that Docker and Linux add to a container. Those that change are in `../files/proc.ts`. */
 import { epochMs } from '../../clock.ts';
 import { FileType } from '../abi.ts';
 import { nameServer } from '../network/addresses.ts';
@@ -45,7 +45,7 @@ export function systemMounts(hostname: string, address: string, cpus: number): L
 function procLayer(hostname: string, cpus: number): Layer {
   const numbers = Array.from({ length: cpus }, (_, index) => index);
   return layerOf({
-    '/self': folderEntry,
+    '/sys/kernel/random': folderEntry,
     '/thread-self': linkEntry('self'),
     '/mounts': linkEntry('self/mounts'),
     '/cpuinfo': lines(

@@ -1,6 +1,7 @@
 /** A program in place of a container: its restart policy, its readiness, and what the history records of its life. */
 import { constants } from 'node:os';
 import { unsimulatedNote } from '../../../../core/faults/malfunction.ts';
+import { untestedNote } from '../../../../core/model/steps.ts';
 import { type NodeId, substitutionNote } from '../../../../core/model/types.ts';
 import type { WorldOptions } from '../../../../core/model/world.ts';
 import { errorMessage } from '../../../../core/util/errors.ts';
@@ -100,6 +101,12 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
         // Clients get no faults, so they must not be left with half-open connections.
         if (kind === 'power-cut') {
           for (const socket of clients.host.sockets()) if (socket.peer.host === host) socket.wasReset();
+          const hasData = kernel.internet.hosts.some(({ disk }) => disk.list().length > 0);
+          if (recorder.header.linux !== undefined && !hasData)
+            noteOnce(
+              untestedNote,
+              'no node had a file in its `dataFolder` at a power loss, and other files survive one',
+            );
         }
         if (clients.hasBegun() && !isHelper) recorder.event({ at: clients.now(), node: id, kind });
       },

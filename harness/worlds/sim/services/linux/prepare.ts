@@ -67,7 +67,7 @@ export async function prepareLinux(
     prepared.set(id, {
       container,
       root,
-      options: { ...linuxOptionsOf(container, root.config, mounts), ignoredCalls: plan.ignoredCalls },
+      options: { ...linuxOptionsOf(container, root.config, mounts), ignoredGaps: plan.ignoredGaps },
     });
   }
 

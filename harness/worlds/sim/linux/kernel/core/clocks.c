@@ -23,6 +23,10 @@ bool is_wall_clock(clockid_t clock) {
   return clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_TAI;
 }
 
+bool is_cpu_clock(clockid_t clock) {
+  return clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
+}
+
 bool is_valid_time(const struct timespec *time) {
   return time == NULL || (time->tv_sec >= 0 && time->tv_nsec >= 0 && time->tv_nsec < SECOND);
 }
@@ -64,8 +68,7 @@ long time_left(Deadline deadline) {
 }
 
 static long read_clock(clockid_t clock) {
-  bool is_cpu_time = clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
-  if (is_cpu_time) return call_count * CPU_TIME_PER_CALL;
+  if (is_cpu_clock(clock)) return call_count * CPU_TIME_PER_CALL;
   return is_wall_clock(clock) ? now + wall_offset : now;
 }
 

@@ -134,6 +134,7 @@ typedef struct {
 extern long now, simulator_now;
 void set_clocks(long monotonic, long wall);
 bool is_wall_clock(clockid_t clock);
+bool is_cpu_clock(clockid_t clock);
 bool is_valid_time(const struct timespec *time);
 long from_timespec(struct timespec time);
 long from_timeval(struct timeval time);
@@ -157,8 +158,9 @@ typedef struct Timer {
   struct Timer *next;
 } Timer;
 
-void arm_timer(Timer *timer, Deadline deadline, long interval);
+// The flag is TIMER_ABSTIME. `previous` may be null.
+long set_timer(Timer *timer, clockid_t clock, int flags, struct itimerspec setting, struct itimerspec *previous);
 void disarm_timer(Timer *timer);
-long timer_left(const Timer *timer);
+struct itimerspec describe_timer(const Timer *timer);
 // Fires the timers that are due, and returns the time of the next one.
 long fire_timers(void);

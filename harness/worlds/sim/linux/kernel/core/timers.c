@@ -3,8 +3,7 @@
 
 static Timer *armed;
 
-void arm_timer(Timer *timer, Deadline deadline, long interval) {
-  disarm_timer(timer);
+static void arm_timer(Timer *timer, Deadline deadline, long interval) {
   timer->deadline = deadline;
   timer->interval = interval;
   timer->is_armed = true;
@@ -18,8 +17,22 @@ void disarm_timer(Timer *timer) {
   timer->interval = 0;
 }
 
-long timer_left(const Timer *timer) {
+static long timer_left(const Timer *timer) {
   return timer->is_armed ? time_left(timer->deadline) : 0;
+}
+
+struct itimerspec describe_timer(const Timer *timer) {
+  return (struct itimerspec){to_timespec(timer->interval), to_timespec(timer_left(timer))};
+}
+
+long set_timer(Timer *timer, clockid_t clock, int flags, struct itimerspec setting, struct itimerspec *previous) {
+  if (!is_valid_time(&setting.it_value) || !is_valid_time(&setting.it_interval)) return -EINVAL;
+  if (previous != NULL) *previous = describe_timer(timer);
+  disarm_timer(timer);
+  long time = from_timespec(setting.it_value);
+  Deadline deadline = flags & TIMER_ABSTIME ? (Deadline){time, is_wall_clock(clock)} : after(time);
+  if (time > 0) arm_timer(timer, deadline, from_timespec(setting.it_interval));
+  return 0;
 }
 
 long fire_timers(void) {

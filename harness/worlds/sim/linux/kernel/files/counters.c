@@ -92,23 +92,18 @@ SYSCALL(timerfd_gettime, int descriptor, struct itimerspec *setting) {
   const Counter *counter = (Counter *)find_file(descriptor);
   if (counter == NULL) return -EBADF;
   if (counter->file.type != &timer_type) return -EINVAL;
-  *setting = (struct itimerspec){to_timespec(counter->timer.interval), to_timespec(timer_left(&counter->timer))};
+  *setting = describe_timer(&counter->timer);
   return 0;
 }
 
 SYSCALL(timerfd_settime, int descriptor, int flags, const struct itimerspec *setting, struct itimerspec *previous) {
   if (flags & ~TFD_TIMER_ABSTIME) return missing("flags", flags, EINVAL);
-  if (!is_valid_time(&setting->it_value) || !is_valid_time(&setting->it_interval)) return -EINVAL;
-  long time = from_timespec(setting->it_value), interval = from_timespec(setting->it_interval);
-  struct itimerspec unused;
-  long error = sys_timerfd_gettime(descriptor, previous == NULL ? &unused : previous);
-  if (error < 0) return error;
-
   Counter *counter = (Counter *)find_file(descriptor);
+  if (counter == NULL) return -EBADF;
+  if (counter->file.type != &timer_type) return -EINVAL;
+  long error = set_timer(&counter->timer, counter->clock, flags, *setting, previous);
+  if (error < 0) return error;
   counter->count = 0;
-  disarm_timer(&counter->timer);
-  Deadline deadline = flags & TFD_TIMER_ABSTIME ? (Deadline){time, is_wall_clock(counter->clock)} : after(time);
-  if (time > 0) arm_timer(&counter->timer, deadline, interval);
   fire_timers();
   return 0;
 }

@@ -16,6 +16,7 @@
 
 typedef struct Watch Watch;
 typedef struct Address Address;
+typedef struct Rights Rights;
 
 // A read or write in progress.
 typedef struct {
@@ -25,6 +26,7 @@ typedef struct {
   long offset;      // in a file, or OWN_POSITION
   int flags;        // MSG_*
   Address *address; // a datagram's destination, or receives its source
+  Rights *rights;   // files to send with the first bytes
   bool is_truncated;
 } Transfer;
 

@@ -54,6 +54,7 @@ void clear_process(void) {
   Process *process = current->process;
   end_other_threads();
   close_on_exec();
+  delete_signal_timers();
   for (int number = 1; number <= SIGNAL_COUNT; number++) {
     if (process->actions[number].handler != (unsigned long)SIG_IGN) process->actions[number] = (SignalAction){0};
   }
@@ -100,6 +101,7 @@ void end_process(int status) {
   end_other_threads();
   close_all_descriptors();
   disarm_timer(&process->alarm);
+  delete_signal_timers();
   orphan_children(process);
   resume_vfork_caller(process);
   process->space->users--;

@@ -5,11 +5,14 @@
 #define SIGNAL_COUNT 64
 #define SIGNAL_BIT(number) (1UL << ((number) - 1))
 
+typedef struct SignalTimer SignalTimer;
 typedef struct File File;
 typedef struct Descriptor Descriptor;
 
 typedef struct {
-  int number, code, sender, status;
+  int number, code;
+  int sender;  // a process or a timer
+  long status; // of a child, or the value of a timer
 } Signal;
 
 typedef struct {
@@ -42,6 +45,7 @@ typedef struct Process {
   SignalAction actions[SIGNAL_COUNT + 1];
   PendingSignals pending;
   Timer alarm;
+  SignalTimer *timers;
   int vfork_caller; // the thread that waits for this process to exec or exit
   int exit_signal;
   bool has_exited;
@@ -144,6 +148,9 @@ void mask_during_call(const uint64_t *mask);
 stack_t describe_signal_stack(void);
 void deliver_signals(bool may_restart);
 void deliver_fault(const siginfo_t *info);
+
+// signal-timers.c
+void delete_signal_timers(void);
 
 // ../core/filter.c
 void install_filter(void);

@@ -67,7 +67,8 @@ siginfo_t describe_signal(Signal signal) {
   info.si_signo = signal.number;
   info.si_code = signal.code;
   info.si_pid = signal.sender;
-  info.si_status = signal.status;
+  // `si_status` is the first half of this field.
+  info.si_value.sival_ptr = (void *)signal.status;
   return info;
 }
 

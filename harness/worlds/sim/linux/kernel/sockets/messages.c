@@ -6,8 +6,6 @@
 
 static long send_message(Socket *socket, const struct msghdr *message, int flags) {
   if (flags & ~SEND_FLAGS) return missing("flags", flags & ~SEND_FLAGS, EOPNOTSUPP);
-  const struct cmsghdr *control = CMSG_FIRSTHDR(message);
-  if (control != NULL) return missing("control message", control->cmsg_type, EINVAL);
   Transfer transfer;
   Address destination;
   long error = begin_transfer(&transfer, message->msg_iov, message->msg_iovlen);
@@ -16,7 +14,9 @@ static long send_message(Socket *socket, const struct msghdr *message, int flags
     error = read_destination(socket, message->msg_name, message->msg_namelen, &destination);
     transfer.address = &destination;
   }
-  return error < 0 ? error : write_file(&socket->file, &transfer);
+  if (error < 0) return error;
+  if (CMSG_FIRSTHDR(message) != NULL) return send_with_rights(socket, &transfer, message);
+  return write_file(&socket->file, &transfer);
 }
 
 static long receive_message(Socket *socket, struct msghdr *message, int flags) {
@@ -35,8 +35,8 @@ static long receive_message(Socket *socket, struct msghdr *message, int flags) {
   } else {
     write_address(socket, &source, message->msg_name, &message->msg_namelen);
   }
-  message->msg_controllen = 0;
   message->msg_flags = transfer.is_truncated ? MSG_TRUNC : 0;
+  receive_rights(socket, message, flags);
   return result;
 }
 

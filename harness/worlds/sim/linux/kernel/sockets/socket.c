@@ -38,6 +38,7 @@ static void release_socket(File *file) {
   Socket *socket = (Socket *)file;
   disconnect(socket);
   unbind(socket);
+  drop_all_rights(socket);
   buffer_free(&socket->received);
 }
 

@@ -7,7 +7,7 @@
 
 // Linux's default.
 #define RECEIVE_BUFFER_SIZE ((size_t)212992)
-#define MAX_OPTIONS 32
+#define MAX_OPTIONS 40
 
 struct Address {
   uint32_t ip; // in host order
@@ -36,6 +36,8 @@ typedef struct Socket {
   struct Socket *peer; // the other end of a connection inside this machine
 
   Buffer received; // bytes, datagrams, or a listener's connections
+  size_t bytes_read;
+  Rights *rights;
   int error;
   bool is_connect_unreported;
   bool is_read_shut, is_write_shut;
@@ -50,8 +52,7 @@ typedef struct Socket {
 Socket *create_socket(int family, int type, int flags) __attribute__((returns_nonnull));
 long use_socket(int descriptor, Socket **socket);
 bool is_internet(const Socket *socket);
-// Halts the machine if another running process serves this network socket. Such servers also share locks and
-// pass descriptors, which is not simulated.
+// Halts the machine if another running process serves this network socket. Servers of concurrent processes are refused.
 void require_owner(Socket *socket);
 long take_error(Socket *socket);
 Deadline deadline_of(long timeout);
@@ -90,6 +91,17 @@ long read_datagram(Socket *socket, Transfer *transfer);
 long write_datagram(Socket *socket, Transfer *transfer);
 long deliver_datagram(Socket *receiver, const Address *source, Transfer *transfer);
 size_t next_datagram_size(const Socket *socket);
+
+// rights.c
+long send_with_rights(Socket *socket, Transfer *transfer, const struct msghdr *message);
+// Attaches the transfer's files, if any, to the last `size` bytes that the socket has received.
+void queue_rights(Socket *receiver, Transfer *transfer, size_t size);
+// One read ends with the bytes that carry files.
+void limit_to_rights(const Socket *socket, Transfer *transfer);
+void receive_rights(Socket *socket, struct msghdr *message, int flags);
+// Closes the files whose bytes were read without recvmsg.
+void drop_passed_rights(Socket *socket);
+void drop_all_rights(Socket *socket);
 
 // options.c
 void set_default_options(Socket *socket);

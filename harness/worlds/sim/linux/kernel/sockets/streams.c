@@ -15,14 +15,23 @@ void update_receive_window(Socket *socket) {
   if (socket->peer != NULL && !is_full) announce(&socket->peer->file, WRITABLE);
 }
 
+static bool give_received(Socket *socket, Transfer *transfer) {
+  size_t unread = socket->received.size;
+  drop_passed_rights(socket);
+  limit_to_rights(socket, transfer);
+  if (!give_from_buffer(transfer, &socket->received)) return false;
+  socket->bytes_read += unread - socket->received.size;
+  update_receive_window(socket);
+  return true;
+}
+
 long read_stream(Socket *socket, Transfer *transfer) {
   if (socket->state == UNCONNECTED || socket->state == LISTENING) return is_internet(socket) ? -ENOTCONN : -EINVAL;
   bool wants_all = (transfer->flags & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL;
   Deadline deadline = deadline_of(socket->receive_timeout);
   for (;;) {
     if (socket->received.size > 0) {
-      if (!give_from_buffer(transfer, &socket->received)) return done_or(transfer, -EFAULT);
-      update_receive_window(socket);
+      if (!give_received(socket, transfer)) return done_or(transfer, -EFAULT);
       if (transfer->left == 0 || !wants_all) return transfer->done;
     }
     // EPIPE stands for a reset after the peer's FIN, which only a write reports.
@@ -38,6 +47,7 @@ static bool send_piece(Socket *socket, Transfer *transfer) {
   Socket *peer = socket->peer;
   if (peer != NULL) {
     if (!take_into_buffer(transfer, &peer->received, size)) return false;
+    queue_rights(peer, transfer, size);
     update_receive_window(peer);
     announce(&peer->file, READABLE);
   } else if (socket->id != 0) {

@@ -81,6 +81,15 @@ CASE(signals) {
   SHOW(sigtimedwait(&set, NULL, &(struct timespec){0}));
   ualarm(1000, 0);
   SHOW(sigwaitinfo(&set, NULL));
+  timer_t timer;
+  siginfo_t info;
+  SHOW(timer_create(CLOCK_MONOTONIC, &(struct sigevent){.sigev_signo = 99}, &timer));
+  SHOW(timer_create(CLOCK_MONOTONIC, &(struct sigevent){.sigev_signo = SIGALRM, .sigev_value = {7}}, &timer));
+  SHOW(timer_settime(timer, 0, &(struct itimerspec){.it_value = {0, 1000000}}, NULL));
+  SHOW(sigwaitinfo(&set, &info));
+  printf("%d %d\n", info.si_code, info.si_value.sival_int);
+  SHOW(timer_delete(timer));
+  SHOW(timer_delete(timer));
   raise(SIGALRM);
   SHOW(sigsuspend(&none));
   ualarm(1000, 0);
@@ -114,6 +123,8 @@ CASE(processes) {
   child = fork();
   while (child == 0) pause();
   SHOW(waitpid(child, NULL, WNOHANG));
+  sprintf(buffer, "/proc/%d/comm", child);
+  show_read(open(buffer, O_RDONLY), 100);
   SHOW(kill(child, SIGTERM));
   siginfo_t info;
   SHOW(waitid(P_PID, child, &info, WEXITED | WNOWAIT));

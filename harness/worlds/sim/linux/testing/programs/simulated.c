@@ -78,6 +78,10 @@ CASE(ring) {
   if (syscall(SYS_io_uring_setup, 1, buffer) < 0) exit(1);
 }
 
+CASE(make_folders) {
+  for (char **path = arguments; *path != NULL; path++) show(*path, mkdir(*path, 0777));
+}
+
 CASE(watch) {
   SHOW(inotify_init1(0));
 }

@@ -128,6 +128,29 @@ CASE(unix_sockets) {
   }
 }
 
+CASE(passed_descriptors) {
+  int pair[2];
+  socketpair(AF_UNIX, SOCK_STREAM, 0, pair);
+  put_file("a", "passed");
+  struct cmsghdr *control = calloc(1, CMSG_SPACE(sizeof(int)));
+  *control = (struct cmsghdr){CMSG_LEN(sizeof(int)), SOL_SOCKET, SCM_RIGHTS};
+  int *file = (int *)CMSG_DATA(control);
+  struct iovec part = {buffer, 2};
+  struct msghdr message = {
+      .msg_iov = &part, .msg_iovlen = 1, .msg_control = control, .msg_controllen = CMSG_SPACE(sizeof(int))};
+  *file = open("a", O_RDONLY);
+  for (int i = 0; i < 3; i++) SHOW(sendmsg(pair[0], &message, 0));
+  close(*file);
+  SHOW(sendmsg(pair[0], &message, 0));
+  part.iov_len = 100;
+  SHOW(read(pair[1], buffer, 100));
+  SHOW(recvmsg(pair[1], &message, 0));
+  show_read(*file, 100);
+  message.msg_controllen = 0;
+  SHOW(recvmsg(pair[1], &message, 0));
+  SHOW(message.msg_flags);
+}
+
 CASE(interfaces) {
   SHOW(if_nametoindex("lo"));
   SHOW(if_nametoindex("none"));

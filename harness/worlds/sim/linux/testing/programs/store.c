@@ -1,5 +1,5 @@
 // A key-value store over HTTP on [::]:8080, with a file for each key. `/key/value` writes, and `/key` reads.
-// Its arguments are any of `syncs`, `watches` and `forks`.
+// Its arguments are any of `syncs`, `watches`, `strays` and `forks`.
 #include "cases.h"
 #include <stdbool.h>
 #include <sys/inotify.h>
@@ -53,7 +53,9 @@ CASE(store) {
   if (has("forks") && fork() == 0) pause();
   int listener = socket(AF_INET6, SOCK_STREAM, 0);
   struct sockaddr_in6 address = {.sin6_family = AF_INET6, .sin6_port = htons(8080)};
-  if (chdir("/data") < 0 || bind(listener, &address, sizeof address) < 0 || listen(listener, 99) < 0) exit(1);
+  if (chdir(has("strays") ? "/tmp" : "/data") < 0 || bind(listener, &address, sizeof address) < 0 ||
+      listen(listener, 99) < 0)
+    exit(1);
   // The last start may have been killed before its sync.
   sync_and_close(open(".", O_RDONLY));
   for (;;) {

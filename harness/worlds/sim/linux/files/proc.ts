@@ -1,18 +1,54 @@
-/** `/proc/self`: what a process can read about itself. */
+/** The parts of `/proc` that change: the folder of each process, the uptime and random IDs. */
 import { basename } from 'node:path';
 import type { Caller } from '../calls/call.ts';
 import { type Entry, folderEntry, type Layer, layerOf, linkEntry, textEntry } from '../image/layer.ts';
+import type { Process } from '../system.ts';
+import { randomBytes } from '../system.ts';
 import { stackSize, stackTop } from '../x86-64.ts';
 
-/** @param path the one that is looked up. Listing the descriptors takes a turn of the kernel, so it is done only if needed. */
-export function procSelf(caller: Caller, path: string): Layer {
-  const { system, process } = caller;
+/** Returns undefined for any other path. */
+export function procEntry(caller: Caller, path: string): Entry | undefined {
+  const { clock, random } = caller.system.machine;
+  switch (path) {
+    case '/proc/self':
+    // Scripts reach the container's output through the descriptors of process 1.
+    case '/proc/1':
+      return linkEntry(`${caller.process.id}`);
+    case '/proc/uptime':
+      return textEntry(`${(clock.monotonic() / 1e9).toFixed(2)} 0.00\n`);
+    case '/proc/sys/kernel/random/uuid':
+      return textEntry(
+        Buffer.from(randomBytes(random, 15))
+          .toString('hex')
+          .replace(/(.{8})(.{4})(.{3})(.{3})(.*)/, '$1-$2-4$3-8$4-$5\n'),
+      );
+    default:
+      return inProcess(caller, path, (layer, inner) => layer.find(inner));
+  }
+}
+
+export function procNames(caller: Caller, folder: string): readonly string[] {
+  if (folder === '/proc') return ['self', 'uptime', ...caller.system.processes.keys()].map(String);
+  return inProcess(caller, folder, (layer, inner) => layer.list(inner)) ?? [];
+}
+
+function inProcess<T>(caller: Caller, path: string, look: (layer: Layer, inner: string) => T): T | undefined {
+  const [, id, inner = '/'] = /^\/proc\/(\d+)(\/.*)?$/.exec(path) ?? [];
+  const process = caller.system.processes.get(Number(id));
+  if (process === undefined) return undefined;
+  // Listing the descriptors takes a turn of the kernel, which knows only those of the caller.
+  const descriptors = process === caller.process && inner.startsWith('/fd') ? descriptorsOf(caller) : {};
+  return look(layerOf({ ...filesOf(caller, process), ...descriptors }), inner);
+}
+
+function filesOf({ system }: Caller, process: Process): Record<string, Entry> {
   const { id, uid, gid, executable } = process;
   const name = basename(executable).slice(0, 15);
   const mountPoints = [...new Set(['/', system.options.dataFolder ?? '/'])];
   const status = {
     Name: name,
     State: 'R (running)',
+    Tgid: id,
     Pid: id,
     Uid: `${uid}\t`.repeat(4),
     Gid: `${gid}\t`.repeat(4),
@@ -20,7 +56,7 @@ export function procSelf(caller: Caller, path: string): Layer {
     VmRSS: '4096 kB',
     Threads: 1,
   };
-  return layerOf({
+  return {
     '/exe': linkEntry(executable),
     '/cwd': linkEntry(process.workingFolder.lastPath),
     '/root': linkEntry('/'),
@@ -47,8 +83,7 @@ export function procSelf(caller: Caller, path: string): Layer {
         .join(''),
     ),
     '/fd': folderEntry,
-    ...(path.startsWith('/fd') && descriptorsOf(caller)),
-  });
+  };
 }
 
 function descriptorsOf({ system: { link, files, tree } }: Caller): Record<string, Entry> {
