@@ -100,11 +100,13 @@ describe.skipIf(lacksLinux('the confinement of Linux programs'))('a Linux progra
     expect(bed.printed()).toEqual(['tcp: Connection refused', 'unix: No such file or directory']);
   });
 
-  test("has another digest after a change to a file, but not after a run's results", async () => {
+  test("has another digest after a change to its code, but not after one to a password or a run's results", async () => {
+    writeFileSync(join(mounted, 'server.py'), 'pass');
     const { digest } = await hostLayer(mounted);
+    writeFileSync(join(mounted, 'file'), 'another password');
     mkdirSync(join(mounted, '.pitchpole'));
     expect((await hostLayer(mounted)).digest).toBe(digest);
-    writeFileSync(join(mounted, 'file'), 'rebuilt');
+    writeFileSync(join(mounted, 'server.py'), 'exit');
     expect((await hostLayer(mounted)).digest).not.toBe(digest);
   });
 });

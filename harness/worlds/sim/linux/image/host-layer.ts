@@ -12,10 +12,10 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { cachedFolder } from '../../native/cache.ts';
-import { type Entry, folderEntry, type Layer, layerOf, linkEntry } from './layer.ts';
+import { type Entry, folderEntry, type HostRange, type Layer, layerOf, linkEntry } from './layer.ts';
 
 export interface HostLayer extends Layer {
-  /** A hash of all that a program can see of it. */
+  /** A hash of its names and its code. */
   readonly digest: string;
 }
 
@@ -49,17 +49,22 @@ export async function hostLayer(source: string): Promise<HostLayer> {
   };
   visit('/', realpathSync(source));
   // Reading a whole runtime takes seconds, so it is done again only after a change.
-  const folder = await cachedFolder('digest', [entries, versions], async (draft) =>
+  const folder = await cachedFolder('mount', [entries, versions], async (draft) =>
     writeFileSync(join(draft, 'sha256'), await digestOf(entries)),
   );
   return { ...layerOf(entries), digest: `sha256:${readFileSync(join(folder, 'sha256'), 'utf8')}` };
 }
 
+/** A digest goes into reports, and would confirm a guessed password. So it leaves out the contents of short files, except code. */
+const mayBeSecret = (mode: number, { file, length }: HostRange): boolean =>
+  length < 4096 && (mode & 0o111) === 0 && !/\.(py|rb|sh|pl|php|lua|[cm]?js|exs?|erl|beam|class|jar)$/.test(file);
+
 async function digestOf(entries: Readonly<Record<string, Entry>>): Promise<string> {
   const hash = createHash('sha256');
   for (const [path, { mode, modified, target, data }] of Object.entries(entries)) {
-    hash.update(JSON.stringify([path, mode, modified, target, data?.length]));
-    if (data !== undefined && 'file' in data) for await (const chunk of createReadStream(data.file)) hash.update(chunk);
+    hash.update(JSON.stringify([path, mode, modified, target]));
+    if (data === undefined || !('file' in data) || mayBeSecret(mode, data)) continue;
+    for await (const chunk of createReadStream(data.file)) hash.update(chunk);
   }
   return hash.digest('hex');
 }
