@@ -58,6 +58,12 @@ describe.skipIf(lacksLinux('a simulated static program'))('a static program', { 
     expect([code, out]).toEqual([2, expect.stringContaining('no node had a file in its `dataFolder`')]);
   });
 
+  test('needs its image for a health check in a shell', async () => {
+    const folder = await createProject({ command: ['/app/cases', 'store'], healthCheck: { command: 'true' } });
+    const { code, err } = await run(powerLoss, folder);
+    expect([code, err]).toEqual([69, expect.stringContaining('its health check is no mounted static program')]);
+  });
+
   test('needs a C compiler', async () => {
     const folder = await storeThat();
     const { code, err } = await run(powerLoss, folder, { CC: 'absent', XDG_CACHE_HOME: folder });

@@ -22,7 +22,7 @@ import type { DeployedProgram } from '../../programs/deployment.ts';
 import { mountSource } from '../mounts.ts';
 import type { LinuxPlan } from '../plan.ts';
 import { refusal } from '../refusal.ts';
-import { needsNoImage, type Root, rootOf } from './root.ts';
+import { type Root, rootOf, whatNeedsImage } from './root.ts';
 import { linuxOptionsOf } from './settings.ts';
 
 export type { ImageRequest };
@@ -56,12 +56,13 @@ export async function prepareLinux(
     const container = completeMounts(id, plan.container, Object.keys(root.config.Volumes ?? {}));
     const mounts: LayerMount[] = [{ at: '/', layer: root.layer, isReadOnly: false }];
     for (const mount of container.mounts ?? []) mounts.push(await layerMountOf(mount, mounts, sources));
-    if (root.whyEmpty !== undefined && !needsNoImage(container, mounts)) {
+    const dependent = root.whyEmpty && whatNeedsImage(container, mounts);
+    if (root.whyEmpty !== undefined && dependent !== undefined) {
       const { code, message, hint } = root.whyEmpty;
       throw new HarnessError({
         code,
         hint,
-        message: `${id} needs its image in the simulator too, because its command is no mounted static program. ${message}`,
+        message: `${id} needs its image in the simulator too, because its ${dependent} is no mounted static program. ${message}`,
       });
     }
     prepared.set(id, {

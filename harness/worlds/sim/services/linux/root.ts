@@ -12,6 +12,7 @@ import { Mounted } from '../../linux/image/mounted.ts';
 import { emptyRoot } from '../../linux/image/system-files.ts';
 import type { LayerMount } from '../../linux/options.ts';
 import { refusal } from '../refusal.ts';
+import { healthCheckOf } from './settings.ts';
 
 export interface Root {
   readonly id: string;
@@ -57,13 +58,19 @@ export async function rootOf(
   return { id, config, layer: await imageLayer(id, image.exportTo) };
 }
 
-/** Whether the container's own command is a mounted program that needs no library. */
-export function needsNoImage(
-  { entrypoint = [], command = [], workingFolder = '/' }: SystemContainer,
+/** Names the command of a container that needs the image, if there is one. A mounted static program does not. */
+export function whatNeedsImage(
+  container: SystemContainer,
   mounts: readonly LayerMount[],
-): boolean {
+): 'command' | 'health check' | undefined {
+  const { entrypoint = [], command = [], workingFolder = '/' } = container;
   const files = new Mounted(mounts);
-  const entry = files.find(files.realPath(resolve(workingFolder, entrypoint[0] ?? command[0] ?? '')));
-  const elf = entry && parseElf((offset, size) => readEntry(entry, offset, size));
-  return elf !== undefined && elf.linker === undefined;
+  const isStatic = ([program = '']: readonly string[]): boolean => {
+    const entry = files.find(files.realPath(resolve(workingFolder, program)));
+    const elf = entry && parseElf((offset, size) => readEntry(entry, offset, size));
+    return elf !== undefined && elf.linker === undefined;
+  };
+  if (!isStatic([...entrypoint, ...command])) return 'command';
+  const check = healthCheckOf(container, {});
+  return check === undefined || isStatic(check) ? undefined : 'health check';
 }

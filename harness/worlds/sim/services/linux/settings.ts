@@ -36,7 +36,7 @@ export function linuxOptionsOf(
   };
 }
 
-function healthCheckOf({ healthCheck }: SystemContainer, image: ImageConfig): readonly string[] | undefined {
+export function healthCheckOf({ healthCheck }: SystemContainer, image: ImageConfig): readonly string[] | undefined {
   const { command = [], disabled = false } = healthCheck ?? {};
   if (disabled) return undefined;
   if (typeof command === 'string') return ['/bin/sh', '-c', command];

@@ -7,6 +7,11 @@
 #include <stdint.h>
 #include <sys/syscall.h>
 
+// The headers of Linux 5.10 lack it.
+#ifndef SYS_epoll_pwait2
+#define SYS_epoll_pwait2 441
+#endif
+
 #define PAGE 4096UL
 #define SECCOMP_ARCH AUDIT_ARCH_X86_64
 
