@@ -5,6 +5,7 @@ import type { Registry } from '../../controller/build-registry.ts';
 import type { Context } from '../../controller/context.ts';
 import { allPatterns, openProject, type SelectedPattern } from '../../controller/lookup.ts';
 import { suggestion } from '../../controller/options/values.ts';
+import { isSimulatedByDefault } from '../../controller/running/simulated-services.ts';
 import { nemesesOf } from '../../harness/core/faults/fault-plan.ts';
 import { isPaired, type Test, testsOf } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
@@ -117,7 +118,7 @@ function patternLines(chosen: SelectedPattern, config: string | undefined, style
   const origin = source === undefined || source === target.name ? '' : `; based on ${source}`;
   const command = (verb: string, ...flags: readonly string[]): string =>
     [`npx pitchpole ${verb}`, shellWord(id), ...configFlags(config), ...flags].join(' ') +
-    (worlds.includes('sim') ? '' : ' -w docker');
+    (worlds.includes('sim') && isSimulatedByDefault(target) ? '' : ' -w docker');
   const rows = cardRows.flatMap(([key, label]) => {
     const text = card?.[key];
     return text === undefined ? [] : wrap(`${label}:`.padEnd(16), text, style.width);

@@ -68,10 +68,6 @@ export async function shrink(context: Context, what: string, flags: Flags): Prom
   const { config, run } = await (existsSync(path)
     ? fromFile(context, project, path, flags)
     : fromPattern(context, project, what, flags));
-  if (run.history.header.linux !== undefined) {
-    const message = 'A run of Linux programs cannot be shrunk, because any edit changes the order of their threads.';
-    throw new HarnessError({ code: 'bad-usage', message, hint: 'Use `pitchpole replay`, which repeats it exactly.' });
-  }
   const { target, pattern, test } = config;
   const variant = variantOf(test);
   const isService = isSystem(target);
@@ -236,11 +232,23 @@ async function simulate(config: Original['config']): Promise<Original> {
     });
   }
   const { target } = config;
-  if (hasNodeCode(target) || (isSystem(target) && target.worlds.includes('sim')))
-    return { config, run: await runOnce(config) };
+  const isSimulatedService = isSystem(target) && target.worlds.includes('sim');
+  if (isSimulatedService) await refuseLinuxPrograms(config);
+  if (hasNodeCode(target) || isSimulatedService) return { config, run: await runOnce(config) };
   throw new HarnessError({
     code: 'no-match',
     message: `\`${config.pattern.id}\` does not run in the simulator, which shrinking requires.`,
+    hint: "The run's report shows the operations that prove the failure.",
+  });
+}
+
+async function refuseLinuxPrograms({ target, settings }: RunConfig): Promise<void> {
+  const { planOf } = await import('../../harness/worlds/sim/services/plan.ts');
+  const plans = planOf(target, settings, Object.keys(target.roles(target.defaultNodes)));
+  if (Object.values(plans).every(({ kind }) => kind !== 'linux')) return;
+  throw new HarnessError({
+    code: 'no-match',
+    message: 'A run of Linux programs cannot be shrunk, because any edit changes the order of their threads.',
     hint: "The run's report shows the operations that prove the failure.",
   });
 }

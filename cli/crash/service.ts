@@ -57,6 +57,6 @@ function worldOf({ name, worlds }: Target, { settings: { world }, origins }: Res
   throw new HarnessError({
     code: 'no-match',
     message: `\`${name}\` does not run in the world \`${world}\`.`,
-    hint: `Use \`-w ${worlds[0]}\`.${world === 'sim' ? ' To simulate a Node.js service, add `programs` to `defineService`.' : ''}`,
+    hint: `Use \`-w ${worlds[0]}\`.`,
   });
 }

@@ -21,9 +21,12 @@ export const isSimulatedService = ({ target, pattern }: SelectedPattern, world: 
   world === 'sim' && isSystem(target) && pattern.worlds.includes('sim');
 
 /** `sim` is the default world, but a service with containers runs there only if the user has chosen it or has named programs. */
+export const isSimulatedByDefault = (target: Target): boolean =>
+  !isSystem(target) || target.system.programs !== undefined;
+
 export function inChosenWorld(selected: SelectedPattern, { origins }: ResolvedSettings): SelectedPattern {
   const { target, pattern } = selected;
-  const isOptedIn = !isSystem(target) || target.system.programs !== undefined || origins.world !== 'default';
+  const isOptedIn = isSimulatedByDefault(target) || origins.world !== 'default';
   return isOptedIn || !pattern.worlds.includes('sim')
     ? selected
     : { target, pattern: { ...pattern, worlds: ['docker'] } };

@@ -30,7 +30,7 @@ describe.skipIf(lacksLinux('a simulated static program'))('a static program', { 
     const replayed = await run([...words.split(' '), '--json'], folder, { PITCHPOLE_EMPTY_ROOT: image });
     const { file, differences } = JSON.parse(replayed.out);
     expect([replayed.code, differences]).toEqual([1, undefined]);
-    expect((await run(['shrink', file], folder)).code).toBe(64);
+    expect((await run(['shrink', file], folder)).code).toBe(3);
 
     appendFileSync(join(folder, 'app/cases'), 'rebuilt');
     const changed = await run(['replay', file, '--json'], folder);
@@ -62,6 +62,12 @@ describe.skipIf(lacksLinux('a simulated static program'))('a static program', { 
     const folder = await createProject({ command: ['/app/cases', 'store'], healthCheck: { command: 'true' } });
     const { code, err } = await run(powerLoss, folder);
     expect([code, err]).toEqual([69, expect.stringContaining('its health check is no mounted static program')]);
+  });
+
+  test('is not simulated unless that is asked for', async () => {
+    const folder = await storeThat();
+    expect((await run(['run'], folder)).err).toContain('-w docker');
+    expect((await run(['explain', 'store/generated'], folder)).out).toContain('-w docker');
   });
 
   test('needs a C compiler', async () => {

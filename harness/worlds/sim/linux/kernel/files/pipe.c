@@ -1,5 +1,6 @@
 // Pipes.
 #include "files.h"
+#include <linux/limits.h>
 
 #define DEFAULT_CAPACITY (64 << 10)
 #define MAX_CAPACITY (1 << 20)
