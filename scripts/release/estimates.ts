@@ -63,6 +63,7 @@ const seconds: Readonly<Record<string, number>> = {
   'bench/containers': 400,
   'bench/crash-states': 60,
   'bench/generated': 780,
+  'bench/linux': 240,
   'bench/models': 20,
   'bench/published': 120,
   'bench/rewind': 120,

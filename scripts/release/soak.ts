@@ -126,6 +126,7 @@ function benchmarkPieces(firstSeed: number): Piece[] {
     smoke('rewind', bench('rewind', '--repeats', '3')),
     smoke('crash-states', bench('crash-states')),
     smoke('generated', bench('generated')),
+    smoke('linux', bench('linux', 'speed')),
     smoke('models', bench('models', 'rate-limit', '--seconds', '10')),
     smoke('published', bench('published', 'nedb-power-loss', '--scenario', 'generated', '--seeds', '1')),
     smoke(
