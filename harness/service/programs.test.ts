@@ -25,8 +25,8 @@ test('programs alone describe a service that runs only in the simulator', () => 
   });
 });
 
-test('a service with containers of its own can be simulated only with programs', () => {
-  expect(define({ container }).worlds).toEqual(['docker']);
+test('a service with containers of its own runs in both worlds', () => {
+  expect(define({ container }).worlds).toEqual(['docker', 'sim']);
   expect(define({ container, programs: { n1: 'api.js' } }).worlds).toEqual(['docker', 'sim']);
 });
 
