@@ -72,7 +72,16 @@ export const definition: ContractDefinition<Promises> = {
   patterns: [
     {
       ...cards.corruption,
-      symptoms: ['missing-entry', 'stale-entry', 'duplicate-entry', 'phantom-entry', 'stale-index', 'no-recovery'],
+      symptoms: [
+        'missing-entry',
+        'stale-entry',
+        'duplicate-entry',
+        'phantom-entry',
+        'stale-index',
+        'stale-read',
+        'lost-write',
+        'no-recovery',
+      ],
       scenarios,
     },
     generatedPattern('index', generated),
