@@ -236,7 +236,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/services/serial/stores': 500,
   'containers/test/services/suites/own-stack': 120,
   'containers/test/services/suites/polls': 500,
-  'containers/test/worlds/start-up/containers': 480,
+  'containers/test/worlds/start-up/containers': 720,
   'containers/test/services/stubs': 120,
   'containers/test/catalogue/track-record': 1500,
 
