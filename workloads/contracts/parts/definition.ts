@@ -3,7 +3,16 @@
 import type { z } from 'zod';
 import type { RecoveryControls, StepControls } from '../../../harness/core/model/steps.ts';
 import type { Connection, DocumentCard, Scenario, Workload } from '../../../harness/core/model/target.ts';
-import type { Completion, History, Invocation, Json, Nanos, NodeId } from '../../../harness/core/model/types.ts';
+import type {
+  Completion,
+  Fault,
+  History,
+  Invocation,
+  Json,
+  Nanos,
+  NodeId,
+  Operation,
+} from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import type { ContractService, ModuleNeeds } from '../../../harness/service/contracts/contract.ts';
 import type { Store, StoreWorkload } from '../../../harness/service/contracts/store.ts';
@@ -151,6 +160,8 @@ export interface Plan extends Partial<Pick<Scenario, Tuning>> {
   readonly nemeses?: readonly string[];
   /** The rules of the model that the scenario is about, by name. Their measurements are printed. Any other rule can still fail. */
   readonly shows?: readonly string[];
+  /** Whether the scenario relies on an answer to this request under this fault. Without any, it is partial. Default: it may wait. */
+  needsAnswer?(request: Operation, fault: Fault): boolean;
   /** See `Steps.run`. Before their first fault, they must see each operation succeed (`try-out.ts`). */
   steps(controls: StepControls): Promise<string>;
 }

@@ -4,7 +4,7 @@ import { serviceOf } from '../../../harness/core/faults/topology.ts';
 import { injectedFaults } from '../../../harness/core/measure/phases.ts';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Find, InjectedFault, RecoveryControls, StepControls } from '../../../harness/core/model/steps.ts';
-import type { Fault, History, Nanos, NodeId } from '../../../harness/core/model/types.ts';
+import type { Fault, History, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import { preferring } from '../../../harness/core/util/preferring.ts';
 import { hasStatus } from './completions.ts';
 import type { Call } from './definition.ts';
@@ -52,6 +52,12 @@ export function killingEachTier(controls: StepControls): FaultChoice[] {
 /** Drops what the nodes send to the backend. What it sends still arrives. */
 export const mute = ({ inject }: StepControls, nodes: readonly NodeId[], backend: string): Promise<InjectedFault> =>
   together(nodes.map((node) => inject('partition', { between: [node, backend], direction: 'requests' })));
+
+/** Whether the fault affects only the workers or their stub, so that the node of this request can still take an event. */
+export function sparesProducer({ nodes, options }: Fault, { node }: Operation, workers: readonly NodeId[]): boolean {
+  const affected = Array.isArray(options.between) ? [String(options.between[0])] : nodes;
+  return affected.every((one) => one !== node && workers.includes(one));
+}
 
 async function together(injections: readonly Promise<InjectedFault>[]): Promise<InjectedFault> {
   const faults = await Promise.all(injections);

@@ -38,6 +38,7 @@ const scenario = ({ shows, steps, ...texts }: BatchScenario): ScenarioDefinition
     nemeses: promises.acknowledges === 'persisted' ? ['dependency', 'kill'] : ['dependency'],
     adapt: (call) => readingAcknowledgements(call, promises),
     shows: ['maxSize', shows],
+    needsAnswer: (_, { nemesis }) => nemesis === 'dependency',
     steps: async (controls) => steps(await openProducer(controls, promises), promises),
   }),
 });

@@ -33,6 +33,8 @@ export const scenario = ({
     duration: extraTime + 2 * Math.min(longestTtl, given.promises.ttl ?? 0) + (given.promises.invalidatesWithin ?? 0),
     nemeses: ['dependency'],
     shows,
+    // A held load is released in time, but a failed one may be retried for longer than a client waits.
+    needsAnswer: (_, { options }) => options.failure === 'hang' || options.failure === 'hang-reply',
     steps: async (controls) => steps(await openReader(controls, given), given),
   }),
 });

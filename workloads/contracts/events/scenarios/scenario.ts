@@ -9,7 +9,7 @@ import { nameOf, requestsTo } from '../../parts/dependency.ts';
 import { isOk, successesOf } from '../../parts/history.ts';
 import { callsOf, hasSucceeded } from '../../parts/hooks.ts';
 import { countUpTo, createNames, withKey } from '../../parts/keys.ts';
-import { accepting202, mustResume, requireRunning } from '../../parts/pipeline.ts';
+import { accepting202, mustResume, requireRunning, sparesProducer } from '../../parts/pipeline.ts';
 import { hasWorked, recoveryTime } from '../../parts/restarts.ts';
 import { maxOf } from '../../parts/sorted.ts';
 import { tryOut } from '../../parts/try-out.ts';
@@ -52,6 +52,7 @@ export const scenario = ({
     nemeses: ['kill', ...(given.promises.dependency ? ['dependency'] : []), ...(nemeses?.(given.promises) ?? [])],
     adapt: accepting202('publish', 'poison', 'replay'),
     shows: ['delivery', 'deliversWithin'],
+    needsAnswer: (request, fault) => request.action === 'publish' && sparesProducer(fault, request, consumersOf(given)),
     async steps(controls) {
       const bus = busOf(controls, given);
       await warmUp(bus);
@@ -87,10 +88,13 @@ export async function recover(controls: RecoveryControls, given: Given<Promises>
 
 export const keys = ['k1', 'k2', 'k3', 'k4'];
 
+const consumersOf = ({ service, promises }: Given<Promises>): readonly NodeId[] =>
+  nodesNamed(service, 'consumers', promises.consumers ?? []);
+
 function busOf(controls: StepControls, given: Given<Promises>) {
   const { send, sleep, soFar, now, until, within, giveUp, clientNodes } = controls;
   const { promises, service, has } = given;
-  const consumers = nodesNamed(service, 'consumers', promises.consumers ?? []);
+  const consumers = consumersOf(given);
   const reads = ['effects', 'deadLetters', 'committed'].filter(has);
   const patience = seconds(20) + promises.deliversWithin;
   const usedIds = soFar().operations.flatMap(({ input }) => (typeof input === 'string' ? countUpTo(input) : []));

@@ -26,6 +26,7 @@ const scenario = ({
     duration: seconds(2) + (workersOf(given).length + 1) * (given.promises.deadline + 2 * cachedFor(given)),
     nemeses: ['dependency'],
     shows,
+    needsAnswer: () => true,
     steps: async (controls) => steps(await openCoordinator(controls, given), given.promises),
   }),
 });

@@ -1,11 +1,13 @@
 /** What every scenario must have seen to work, whatever its steps say. A service that answers nothing breaks no rule about answers. */
 import { counted } from '../../../../harness/core/measure/format.ts';
 import { hasErrorKind } from '../../../../harness/core/measure/outcomes.ts';
-import type { History, NodeId, Operation } from '../../../../harness/core/model/types.ts';
+import type { Completion, History, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import { type Concern, concernsOf } from '../../../../harness/core/test/decide.ts';
 import { groupsOf } from '../../../../harness/core/util/groups.ts';
+import { statusOf } from '../completions.ts';
+import type { Plan } from '../definition.ts';
 import { describeFailedHook } from '../generated/proof.ts';
-import { type Injected, isOk } from '../history.ts';
+import { endOf, type Injected, isOk } from '../history.ts';
 import { callsOf, hasSucceeded } from '../hooks.ts';
 import { calledIn, faultsOf, hooksOf, overlaps } from '../rows/timeline.ts';
 
@@ -13,7 +15,7 @@ import { calledIn, faultsOf, hooksOf, overlaps } from '../rows/timeline.ts';
 const minRequests = 3;
 
 /** Lists the hooks that never succeeded, and the faults under which no request was answered. */
-export function missingEvidence(history: History): Concern[] {
+export function missingEvidence(history: History, needsAnswer?: Plan['needsAnswer']): Concern[] {
   // These take no node away, so the service must be seen to work under them.
   const ofMildFaults = ['slow', 'clock'].flatMap((nemesis) => {
     const requests = requestsDuring(history, nemesis);
@@ -29,8 +31,32 @@ export function missingEvidence(history: History): Concern[] {
     ...concernsOf('failed-hook', failedHooksIn(history).map(describeFailedHook)),
     ...concernsOf('no-evidence', ofMildFaults),
     ...concernsOf('not-tried', ofPartitions),
+    ...concernsOf('not-tried', missingAnswersIn(history, needsAnswer)),
   ];
 }
+
+/** Names each nemesis under which none of the needed answers came. A request does not count if another fault can explain its wait. */
+function missingAnswersIn(history: History, needsAnswer: Plan['needsAnswer']): string[] {
+  if (needsAnswer === undefined) return [];
+  const faults = faultsOf(history);
+  const isNeeded = (request: Operation): boolean =>
+    faults
+      .filter((fault) => overlaps(fault, { from: request.calledAt, to: endOf(request) }))
+      .every((fault) => needsAnswer(request, fault));
+  return groupsOf(faults, ({ nemesis }) => nemesis).flatMap((same) => {
+    const requests = same
+      .flatMap(({ from, confirmedAt = from, until }) => calledIn(history.operations, { from: confirmedAt, to: until }))
+      .filter(isNeeded);
+    if (requests[0] === undefined || requests.some(gotReply)) return [];
+    return `no \`${requests[0].action}\` was answered under the fault \`${same[0].nemesis}\``;
+  });
+}
+
+/** A server error is a reply, because that is how a service may say that its dependency is gone. */
+const gotReply = ({ completion }: Operation): boolean => statusOf(completion) !== undefined || !isLost(completion);
+
+const isLost = (completion: Completion): boolean =>
+  hasErrorKind(completion, 'timeout') || hasErrorKind(completion, 'unreachable');
 
 /** The hooks that never succeeded, although they were called while no fault was in place. */
 function failedHooksIn(history: History): string[] {
@@ -47,8 +73,7 @@ const isSilence = (requests: readonly Operation[]): boolean =>
   requests.length >= minRequests && !requests.some(wasAnswered);
 
 /** A refusal is an answer. */
-const wasAnswered = ({ completion }: Operation): boolean =>
-  completion.type !== 'info' && !hasErrorKind(completion, 'timeout') && !hasErrorKind(completion, 'unreachable');
+const wasAnswered = ({ completion }: Operation): boolean => completion.type !== 'info' && !isLost(completion);
 
 /** The requests that began and ended under one fault of this nemesis and no other. At a node that is cut off, only successes count. */
 function requestsDuring(history: History, nemesis: string): Operation[] {

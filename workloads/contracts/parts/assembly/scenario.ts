@@ -35,6 +35,7 @@ export function scenarioOf<Promises extends object>(
     isOpenEnded,
     hasEpisodes,
     shows = [],
+    needsAnswer,
     acceptedCrashes = [],
     ...tuning
   } = plan;
@@ -45,6 +46,7 @@ export function scenarioOf<Promises extends object>(
   const mayRefuse = (history: History): readonly NodeId[] =>
     (definition.mayRefuse ?? unrepairedNodes)(history, promises);
   const recover = (controls: RecoveryControls): Promise<void> => definition.recover(controls, given);
+  const situation = situationWith((history) => missingEvidence(history, needsAnswer));
   const waitsLong = definition.patterns.some((pattern) => 'hasSequences' in pattern);
   return {
     concurrency: 1,
@@ -69,7 +71,7 @@ export function scenarioOf<Promises extends object>(
       ...defined({ isOpenEnded, hasEpisodes, realTimeNeed }),
     },
     checkers: [
-      situationBeside(service, definition.mechanism),
+      situationBeside(situation, service, definition.mechanism),
       usableResults,
       ...model,
       ...(definition.candidates === undefined ? [] : [beforePauses(triesCandidates(definition, given))]),
@@ -88,10 +90,8 @@ const unprinted = (rule: Checker): Checker => ({
   },
 });
 
-const situation = situationWith(missingEvidence);
-
 /** These two hold calls back, so another contract's steps may not get their load through. */
-function situationBeside({ contracts }: ContractService, own: string): Checker {
+function situationBeside(situation: Checker, { contracts }: ContractService, own: string): Checker {
   const other = contracts.find(({ mechanism }) => mechanism !== own && ['rate-limit', 'batch'].includes(mechanism));
   if (other === undefined) return situation;
   const advice = `test \`${functionNameOf(own)}\` in a second service that has it turned off`;

@@ -39,6 +39,8 @@ export const scenario = ({ cycles, shows = [], steps, ...texts }: PoolScenario):
       duration: seconds(2) + cycles * (removalTime(promises) + promises.recovery),
       nemeses: ['dependency'],
       shows: [...shows, 'recovery'],
+      // If all backends hang or disconnect, a proxy may do the same.
+      needsAnswer: (_, { options }) => options.target !== promises.backends.target || options.failure === undefined,
       steps: async (controls) => steps(await poolOf(controls, promises, hosts)),
     };
   },

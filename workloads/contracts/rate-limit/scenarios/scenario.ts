@@ -46,6 +46,7 @@ export const scenario = ({
     duration: seconds(1) + periods * boundsOf(given.promises).period,
     nemeses,
     adapt: namingDecisions,
+    needsAnswer: ({ node }, { nodes }) => !nodes.includes(node),
     async steps(controls) {
       const proof = await steps(await prepareLimiter(controls, given));
       const { operations } = controls.soFar();

@@ -2,7 +2,7 @@
 import { counted } from '../../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
-import type { History, Nanos, NodeId } from '../../../../harness/core/model/types.ts';
+import type { History, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import type { Given, ScenarioDefinition } from '../../parts/definition.ts';
 import { successesOf } from '../../parts/history.ts';
 import { noiseOf, transitMargin } from '../../parts/limits.ts';
@@ -49,6 +49,8 @@ interface ReplicationScenario extends Omit<ScenarioDefinition<Promises>, 'plan'>
   readonly shows?: readonly string[];
   /** Its faults also hit gateways and other nodes, so another shard need not serve. */
   readonly hitsAllNodes?: true;
+  /** See `Plan.needsAnswer`. */
+  needsAnswer?(request: Operation, promises: Promises): boolean;
   steps(set: ReplicaSet, roles: Roles): Promise<string>;
 }
 
@@ -58,6 +60,7 @@ export const scenario = ({
   duration,
   shows = [],
   hitsAllNodes,
+  needsAnswer,
   steps,
   ...names
 }: ReplicationScenario): ScenarioDefinition<Promises> => ({
@@ -71,6 +74,7 @@ export const scenario = ({
       adapt: (call) =>
         withDeletes((one) => call(one.action === 'readCopy' && !has('readCopy') ? { ...one, action: 'read' } : one)),
       shows: [...shows, 'maxLoss', 'catchUpWithin', 'othersServeWithin'],
+      ...(needsAnswer && { needsAnswer: (request) => needsAnswer(request, promises) }),
       async steps(controls) {
         const set = replicaSetOf(controls, given);
         for (const node of members) await tryOut(controls, () => ({ action: 'isPrimary', input: null, node }));

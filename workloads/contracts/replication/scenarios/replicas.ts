@@ -43,6 +43,8 @@ export const replicaRestarts = scenario({
   nemeses: ['kill'],
   duration: () => seconds(5),
   shows: ['maxStaleness'],
+  // A primary that promises to lose nothing may wait for its replica.
+  needsAnswer: ({ action }, { maxLoss }) => action === 'write' && maxLoss !== 0,
   async steps(set, { primary, replicas: [replica] }) {
     const since = set.now();
     const stopWriting = set.keepWriting(primary, milliseconds(30));

@@ -37,6 +37,7 @@ const scenario = ({ shows = [], steps, ...texts }: MirrorScenario): ScenarioDefi
     settle: seconds(1),
     nemeses: ['dependency'],
     shows,
+    needsAnswer: () => true,
     async steps(controls) {
       const mirror = await mirrorOf(controls, promises);
       return withBackgroundHooks(controls, has('divergences') ? [() => readReport(controls)] : [], () => steps(mirror));

@@ -7,9 +7,10 @@ import { Refusal } from '../../../../harness/core/util/errors.ts';
 import type { Given, ScenarioDefinition } from '../../parts/definition.ts';
 import { successesOf } from '../../parts/history.ts';
 import { recoverHook } from '../../parts/hooks.ts';
-import { accepting202, mustResume } from '../../parts/pipeline.ts';
+import { accepting202, mustResume, sparesProducer } from '../../parts/pipeline.ts';
 import { recoveryTime } from '../../parts/restarts.ts';
 import { tryOut } from '../../parts/try-out.ts';
+import { nodesNamed } from '../../parts/validation.ts';
 import { countsEvents } from '../model.ts';
 import type { Promises } from '../options.ts';
 import { hasResult, mayLose, windowsOf } from '../rules/windows.ts';
@@ -29,6 +30,10 @@ export const scenario = ({ rounds, nemeses, steps, ...rest }: StreamScenario): S
     nemeses: nemeses(given.promises),
     adapt: accepting202('emit', 'checkpoint'),
     shows: ['delivery', 'emitsWithin'],
+    needsAnswer(request, fault) {
+      const processors = nodesNamed(given.service, 'processors', given.promises.processors);
+      return request.action === 'emit' && sparesProducer(fault, request, processors);
+    },
     async steps(controls) {
       const job = jobOf(controls, given);
       await warmUp(job);
