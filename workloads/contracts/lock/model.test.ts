@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest';
-import { type Draft, fault, historyOf, info, ok } from '../../../checkers/lib/history.fixture.ts';
+import { type Draft, fault, historyOf, info, note, ok } from '../../../checkers/lib/history.fixture.ts';
 import type { Json } from '../../../harness/core/model/types.ts';
 import { delayOf, givenOf, problemsOf, seeded } from '../parts/guarded/model.fixture.ts';
+import { pausesNote } from '../parts/sequences/part.ts';
+import { triesCandidates } from '../parts/unpromised.ts';
+import { definition } from './contract.ts';
 import { type Design, flawedDesigns, play, soundDesigns } from './designs.fixture.ts';
 import { model } from './model.ts';
 import { promises } from './options.ts';
@@ -180,4 +183,13 @@ test.each<[string, Draft[], string[]]>([
 ])('checks a waiter who %s', (_, later, anomalies) => {
   const waiting = model(givenOf({ ...twoSided, minWait: 9e8, maxWait: 9e8 }));
   expect(problemsOf(waiting, { operations: [acquire('a', true, 0), ...later] })).toEqual(anomalies);
+});
+
+test('a promise that is broken only among pauses would fail', () => {
+  const history = historyOf({
+    operations: [acquire('a', true, 10), acquire('b', true, 20, 1100), acquire('c', true, 30, 1101)],
+    events: [note('n1', pausesNote, null, 5)],
+  });
+  const { unpromised } = triesCandidates({ ...definition, validate() {} }, givenOf(promised)).check(history);
+  expect(unpromised).toContainEqual(expect.objectContaining({ promise: 'leaseFromGrant', isKept: false }));
 });

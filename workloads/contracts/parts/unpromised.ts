@@ -5,6 +5,7 @@ import { abstained, type Checker, type Unpromised, type Verdict } from '../../..
 import { HarnessError } from '../../../harness/core/util/errors.ts';
 import { groupsOf } from '../../../harness/core/util/groups.ts';
 import type { Candidate, ContractDefinition, Given } from './definition.ts';
+import { partBeforePauses } from './sequences/part.ts';
 import { onBusyHost } from './time/busy-host.ts';
 
 /** A time that was measured once is exceeded on another day. */
@@ -60,13 +61,17 @@ export const unfinishedNote = 'unfinished-call';
 export const triesCandidates = <Promises>(
   definition: ContractDefinition<Promises>,
   given: Given<Promises>,
+  adaptRule = (rule: Checker): Checker => rule,
 ): Checker => ({
   name,
-  check(history) {
+  check(whole) {
+    const history = partBeforePauses(whole);
     const candidates = definition.candidates?.(given, history) ?? [];
     const verdicts = definition.model(given).map((rule) => withValidProposal(rule, definition, given).check(history));
     const run = { definition, given, history, verdicts };
-    const unpromised = candidates.flatMap((candidate) => tryCandidate(run, candidate) ?? []);
+    const tried = candidates.flatMap((candidate) => tryCandidate(run, candidate) ?? []);
+    const later = history === whole ? [] : breachesWithPauses({ ...run, history: whole }, adaptRule);
+    const unpromised = [...tried.filter(({ promise }) => !later.some((one) => one.promise === promise)), ...later];
     const measured = verdicts.flatMap((verdict) => verdict.unpromised ?? []);
     const kept = [...measured, ...unpromised].filter(({ isKept }) => isKept);
     const isUnfinished = history.events.some((event) => event.name === unfinishedNote);
@@ -83,6 +88,20 @@ interface Run<Promises> {
   readonly history: History;
   /** With the promises that were made. */
   readonly verdicts: readonly Verdict[];
+}
+
+/** Lists the yes-or-no promises that a history with pauses breaks. `adaptRule` leaves out the anomalies that a pause explains. */
+function breachesWithPauses<Promises>(
+  { definition, given, history }: Run<Promises>,
+  adaptRule: (rule: Checker) => Checker,
+): Unpromised[] {
+  const model = (some: Given<Promises>): Checker[] => definition.model(some).map((rule) => adaptRule(rule));
+  const verdicts = model(given).map((rule) => rule.check(history));
+  const run = { definition: { ...definition, model }, given, history, verdicts };
+  return (definition.candidates?.(given, history) ?? [])
+    .filter(({ value }) => value === true)
+    .flatMap((candidate) => tryCandidate(run, candidate) ?? [])
+    .filter(({ isKept }) => !isKept);
 }
 
 function tryCandidate<Promises>(

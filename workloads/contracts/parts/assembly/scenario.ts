@@ -11,7 +11,6 @@ import type { ContractService } from '../../../../harness/service/contracts/cont
 import { usableResults } from '../client.ts';
 import { type ContractDefinition, functionNameOf, type Given, type Plan } from '../definition.ts';
 import { recovered, unrepairedNodes } from '../recovery.ts';
-import { beforePauses } from '../sequences/verdict.ts';
 import { onBusyHost } from '../time/busy-host.ts';
 import { triesCandidates, withValidProposal } from '../unpromised.ts';
 import { missingEvidence } from './evidence.ts';
@@ -74,7 +73,7 @@ export function scenarioOf<Promises extends object>(
       situationBeside(situation, service, definition.mechanism),
       usableResults,
       ...model,
-      ...(definition.candidates === undefined ? [] : [beforePauses(triesCandidates(definition, given))]),
+      ...(definition.candidates === undefined ? [] : [triesCandidates(definition, given, adaptRule)]),
       recovered(mayRefuse),
       ...own.checkers,
     ],

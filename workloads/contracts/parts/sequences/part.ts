@@ -3,6 +3,7 @@ import type { StubArrival } from '../../../../harness/core/measure/stub-traffic.
 import { stubNotes } from '../../../../harness/core/model/stack/stub.ts';
 import type { Fault, History, Nanos, NodeEvent, Operation } from '../../../../harness/core/model/types.ts';
 import { namesIn } from '../keys.ts';
+import { remembered } from '../remembered.ts';
 import { countWhile } from '../sorted.ts';
 import { busy, isHostStall, stallReach } from '../time/busy-host.ts';
 
@@ -23,7 +24,7 @@ export function only(history: History, part: Part): History {
 }
 
 /** The history up to a time at which no sequence was being played. */
-export const upTo = (history: History, time: Nanos): History => ({
+const upTo = (history: History, time: Nanos): History => ({
   ...history,
   operations: history.operations.filter(({ calledAt }) => calledAt <= time),
   faults: history.faults.filter(({ from }) => from <= time),
@@ -72,3 +73,12 @@ function between<Item>(sorted: readonly Item[], timeOf: (item: Item) => Nanos, f
   const end = countWhile(sorted, (item) => timeOf(item) <= to);
   return sorted.slice(first, end);
 }
+
+/** From here on, processes are paused. No promised time holds then. */
+export const pausesNote = 'sequences-with-pauses';
+
+/** Returns the history itself if it has no pauses. */
+export const partBeforePauses = remembered((history: History): History => {
+  const start = history.events.find(({ name }) => name === pausesNote);
+  return start === undefined ? history : upTo(history, start.at);
+});

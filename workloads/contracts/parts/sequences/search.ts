@@ -12,10 +12,11 @@ import type { Sequences } from './definition.ts';
 import { describeDisturbance } from './disturbance.ts';
 import type { Scale } from './draw.ts';
 import { linesOf } from './lines.ts';
+import { pausesNote } from './part.ts';
 import { createRounds, type Play, type PlayRound, type Problem, problemLike } from './play.ts';
 import { crowdedRounds, type DrawnRound, drawsSituations, type Extent, pausedRounds, plainRounds } from './rounds.ts';
 import { shrink, shrinkingBudget } from './shrink.ts';
-import { type Failing, failingNote, pausesNote, type Unconfirmed, unconfirmedNote } from './verdict.ts';
+import { type Failing, failingNote, type Unconfirmed, unconfirmedNote } from './verdict.ts';
 
 /** A timing failure counts once it has recurred in this many rounds, and is dropped once it has not in as many. */
 const roundsToDecide = 2;

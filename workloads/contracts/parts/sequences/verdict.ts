@@ -1,11 +1,9 @@
 /** Brings into a rule's verdict what the search found out by playing sequences again. It reads only the history. */
 
 import { lineageOf } from '../../../../harness/core/codec/header.ts';
-import type { History } from '../../../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown } from '../../../../harness/core/model/verdict.ts';
 import { notesOf } from '../limits.ts';
-import { remembered } from '../remembered.ts';
-import { only, type Part, upTo, without } from './part.ts';
+import { only, type Part, partBeforePauses, without } from './part.ts';
 
 /** A sequence had a timing failure that did not recur. */
 export const unconfirmedNote = 'sequence-unconfirmed';
@@ -14,19 +12,6 @@ export type Unconfirmed = { readonly rule: string; readonly part: Part };
 /** A sequence failed. A later note is about a smaller one. */
 export const failingNote = 'sequence-failed';
 export type Failing = Unconfirmed & { readonly anomaly: string; readonly reproduction: readonly string[] };
-
-/** From here on, processes are paused. No promised time holds then. */
-export const pausesNote = 'sequences-with-pauses';
-
-const partBeforePauses = remembered((history: History): History => {
-  const start = history.events.find(({ name }) => name === pausesNote);
-  return start === undefined ? history : upTo(history, start.at);
-});
-
-export const beforePauses = (checker: Checker): Checker => ({
-  ...checker,
-  check: (history) => checker.check(partBeforePauses(history)),
-});
 
 export const withRepetitions = (
   rule: Checker,
