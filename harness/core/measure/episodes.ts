@@ -52,7 +52,19 @@ export function roundsBefore(history: History, anomaly: Anomaly): string[] {
   const which = rounds.length > maxRoundsShown ? `The last ${maxRoundsShown} of ${rounds.length}` : 'The';
   const lines = rounds.slice(-maxRoundsShown).map(({ at, data }) => `${secondsText(at).padStart(10)}  ${data}`);
   const faults = episode.overlaps ? faultLines(history, rounds.at(-2)?.at ?? episode.from, time) : [];
-  return [`${which} rounds before it, in episode ${episode.number} (${episode.kind}):`, ...lines, ...faults];
+  const title = `${which} rounds before it, in episode ${episode.number} (${episode.kind}):`;
+  return [title, ...lines, ...faults, ...earlierWriteLines(history, anomaly, episode)];
+}
+
+/** Says so if a lost write is older than the episode in which it was missed. A loss shows only at the next read. */
+function earlierWriteLines(history: History, { name, operations }: Anomaly, missedIn: RecordedEpisode): string[] {
+  if (name !== 'lost-write') return [];
+  const write = history.operations.find(({ index }) => operations?.includes(index));
+  if (write === undefined) return [];
+  const episode = episodeAt(episodesOf(history), write.calledAt);
+  if (episode === undefined || episode.number === missedIn.number) return [];
+  const origin = `${secondsText(write.calledAt)}, in episode ${episode.number} (${episode.kind})`;
+  return [`Its first operation was at ${origin}. Any round since then may have caused the loss.`];
 }
 
 const maxFaultsShown = 8;

@@ -2,6 +2,7 @@
 import { remarked } from '../../../../checkers/lib/losses.ts';
 import { counted, formatCount } from '../../../../harness/core/measure/format.ts';
 import type { Anomaly, Checker } from '../../../../harness/core/model/verdict.ts';
+import { successesOf } from '../history.ts';
 import { asWrite, type Loss, lossesIn } from './lost-writes.ts';
 import { describeMiss, lastReadsOf } from './reads.ts';
 
@@ -25,18 +26,20 @@ const maxReported = 20;
  *
  * @param action the reads that the rule checks
  */
-export const namingLosses = (checker: Checker, action = 'read'): Checker =>
-  countingLostKeys({
-    ...checker,
-    check(history) {
-      const verdict = checker.check(history);
-      if (verdict.valid !== 'invalid') return verdict;
-      const losses = lossesIn(history).filter(({ read }) => read.action === action);
-      const anomalies = losses.slice(0, maxReported).map(anomalyOf);
-      if (anomalies[0] === undefined) return verdict;
-      return { ...verdict, summary: anomalies[0].because, anomalies: [...anomalies, ...verdict.anomalies] };
-    },
-  });
+export const namingLosses = (checker: Checker, action = 'read'): Checker => ({
+  ...checker,
+  check(history) {
+    const verdict = countingLostKeys(checker).check(history);
+    if (verdict.valid !== 'invalid') return verdict;
+    const losses = lossesIn(history).filter(({ read }) => read.action === action);
+    const lostKeys = new Set(losses.map(({ read }) => read.key));
+    const readKeys = new Set(successesOf(history, action).map(({ key }) => key));
+    const remark = `In all, ${formatCount(lostKeys.size)} of ${counted(readKeys.size, 'key')} lost an acknowledged write.`;
+    const anomalies = losses.slice(0, maxReported).map((loss) => remarked(anomalyOf(loss), remark));
+    if (anomalies[0] === undefined) return verdict;
+    return { ...verdict, summary: anomalies[0].because, anomalies: [...anomalies, ...verdict.anomalies] };
+  },
+});
 
 function anomalyOf({ write, read }: Loss): Anomaly {
   const seen =

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { type Draft, fault, historyOf, ok } from '../../../../checkers/lib/history.fixture.ts';
+import { type Draft, fault, historyOf, note, ok } from '../../../../checkers/lib/history.fixture.ts';
+import { episodeNote, roundNote, roundsBefore } from '../../../../harness/core/measure/episodes.ts';
 import { seconds } from '../../../../harness/core/model/define.ts';
 import type { Json, KnownViolation } from '../../../../harness/core/model/types.ts';
 import { model } from '../../consensus/model.ts';
@@ -43,4 +44,20 @@ test('an append can be lost', () => {
 test('known stale reads do not hide a wrong value of the same key', () => {
   const operations = [writeAt(0, 1), read(3, null), read(5, null), read(30, 7), final(read(40, 1))];
   expect(anomaliesOf('pause', operations, [{ anomaly: 'stale-read' }])).toEqual(['stale-read', 'nonlinearizable']);
+});
+
+test('a lost write counts only the lost keys, and names the episode of its write', () => {
+  const behind = [writeAt(2, 1), final(read(32, 1, 'n2')), final(read(34, null))].map((one) => ({ ...one, key: 'b' }));
+  const history = historyOf({
+    operations: [writeAt(1, 1), final(read(30, null)), ...behind],
+    events: [
+      note('n1', episodeNote, { number: 1, kind: 'kills' }, 0),
+      note('n1', episodeNote, { number: 2, kind: 'pauses' }, 20),
+      note('n1', roundNote, 'n1 is paused.', 21),
+    ],
+    header: { model: 'cas-register' },
+  });
+  const loss = rules.flatMap((rule) => rule.check(history).anomalies)[0] ?? expect.unreachable();
+  expect(loss.because).toContain('1 of 2 keys lost');
+  expect(roundsBefore(history, loss).at(-1)).toContain('in episode 1 (kills)');
 });
