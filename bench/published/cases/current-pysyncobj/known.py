@@ -1,8 +1,10 @@
 """
-A follower whose log ends in entries that were never committed does not catch up if it lacks more than one batch (64 KiB).
-It rejects the first batch and asks for an earlier entry. It then rejects the second and asks for the end of its log, which the leader keeps.
+1. A follower whose log ends in entries that were never committed does not catch up if it lacks more than one batch (64 KiB).
+   It rejects the first batch and asks for an earlier entry. It then rejects the second and asks for the end of its log, which the leader keeps.
+2. A deposed leader acknowledges a write that no other node has. It takes the new leader's commit index from the first part of a snapshot,
+   and applies its own uncommitted entries up to there.
 """
-import socket, tempfile, time
+import os, socket, tempfile, time
 from pysyncobj import SyncObj, SyncObjConf, replicated
 
 
@@ -10,10 +12,11 @@ class Node(SyncObj):
     def __init__(self, address, addresses, folder):
         conf = SyncObjConf(journalFile=f'{folder}/{address}', autoTick=False, connectionRetryTime=0.3)
         super().__init__(address, [other for other in addresses if other != address], conf)
+        self.texts = set()
 
     @replicated
     def write(self, text):
-        pass
+        self.texts.add(text)
 
 
 def free_address():
@@ -59,9 +62,37 @@ def majority_serves(missed_writes, folder):
     return commits(elect([restart(leader), restart(former)]), 1)
 
 
+def acknowledges_lost_write(compacts, folder):
+    addresses = [free_address() for _ in range(3)]
+    former, *others = elect([Node(address, addresses, folder) for address in addresses])
+    assert commits([former, *others], 1)
+    for node in others:
+        node.destroy()
+    errors = []
+    former.write('never committed', callback=lambda _, error: errors.append(error))
+    tick([former], lambda: False, 0.5)
+
+    others = elect([Node(node.selfNode.id, addresses, folder) for node in others])
+    if compacts:
+        # A large snapshot does not arrive in one read.
+        for _ in range(200):
+            others[0].write(os.urandom(30_000))
+    assert commits(others, 5)
+    if compacts:
+        for node in others:
+            node.forceLogCompaction()
+        tick(others, lambda: False, 2)
+    tick([former, *others], lambda: errors, 10)
+    return errors == [0] and all('never committed' not in node.texts for node in others)
+
+
 results = []
 for missed_writes in (10, 100):
     with tempfile.TemporaryDirectory() as folder:
         outcome = 'commit a write' if majority_serves(missed_writes, folder) else 'commit nothing for 30 s'
     results.append(f'{missed_writes} kB behind, two of three nodes {outcome}')
+for compacts in (False, True):
+    with tempfile.TemporaryDirectory() as folder:
+        outcome = 'acknowledges' if acknowledges_lost_write(compacts, folder) else 'does not acknowledge'
+    results.append(f'{"with" if compacts else "without"} a snapshot, a deposed leader {outcome} a write that is lost')
 print('; '.join(results))
