@@ -89,7 +89,7 @@ function runSeeds(seeds: number, workers: number): Promise<Usage> {
   return timed(root, [
     'run',
     '--scenario',
-    'all-killed',
+    'leader-dies',
     '--seed',
     '1',
     '--seeds',
