@@ -19,7 +19,7 @@ void set_clocks(long monotonic, long wall) {
   wall_offset = settings.epoch + wall - monotonic;
 }
 
-bool is_wall_clock(clockid_t clock) {
+static bool is_wall_clock(clockid_t clock) {
   return clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_TAI;
 }
 
@@ -48,7 +48,7 @@ struct timeval to_timeval(long time) {
 }
 
 Deadline after(long duration) {
-  return (Deadline){now + duration, false};
+  return (Deadline){now + duration, CLOCK_MONOTONIC};
 }
 
 Deadline after_timespec(const struct timespec *duration) {
@@ -60,7 +60,7 @@ Deadline after_milliseconds(int duration) {
 }
 
 long due_time(Deadline deadline) {
-  return deadline.is_wall ? deadline.time - wall_offset : deadline.time;
+  return is_wall_clock(deadline.clock) ? deadline.time - wall_offset : deadline.time;
 }
 
 long time_left(Deadline deadline) {
@@ -101,7 +101,7 @@ SYSCALL(clock_nanosleep, clockid_t clock, int flags, const struct timespec *time
   if (clock > CLOCK_TAI || !is_valid_time(time)) return -EINVAL;
   bool is_absolute = flags & TIMER_ABSTIME;
   long length = from_timespec(*time) + OVERSLEEP;
-  Deadline deadline = is_absolute ? (Deadline){length, is_wall_clock(clock)} : after(length);
+  Deadline deadline = is_absolute ? (Deadline){length, clock} : after(length);
   if (time_left(deadline) < SHORT_SLEEP) current->slack = SHORT_SLEEP_SLACK;
   long result = block(NULL, deadline, INTERRUPTIBLE);
   current->slack = 0;

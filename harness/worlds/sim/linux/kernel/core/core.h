@@ -125,15 +125,14 @@ long await_result(const Record *reply);
 // A deadline on the wall clock moves when that clock jumps.
 typedef struct {
   long time;
-  bool is_wall;
+  clockid_t clock;
 } Deadline;
 
-#define NEVER ((Deadline){LONG_MAX, false})
+#define NEVER ((Deadline){LONG_MAX, CLOCK_MONOTONIC})
 
 // The monotonic clock in nanoseconds, which may be slightly ahead of the simulator's.
 extern long now, simulator_now;
 void set_clocks(long monotonic, long wall);
-bool is_wall_clock(clockid_t clock);
 bool is_cpu_clock(clockid_t clock);
 bool is_valid_time(const struct timespec *time);
 long from_timespec(struct timespec time);

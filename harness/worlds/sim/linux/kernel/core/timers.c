@@ -30,7 +30,7 @@ long set_timer(Timer *timer, clockid_t clock, int flags, struct itimerspec setti
   if (previous != NULL) *previous = describe_timer(timer);
   disarm_timer(timer);
   long time = from_timespec(setting.it_value);
-  Deadline deadline = flags & TIMER_ABSTIME ? (Deadline){time, is_wall_clock(clock)} : after(time);
+  Deadline deadline = flags & TIMER_ABSTIME ? (Deadline){time, clock} : after(time);
   if (time > 0) arm_timer(timer, deadline, from_timespec(setting.it_interval));
   return 0;
 }

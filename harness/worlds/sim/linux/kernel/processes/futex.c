@@ -57,6 +57,7 @@ SYSCALL(futex, int *address, int operation, int value, const struct timespec *ti
   if (address == NULL) return -EFAULT;
   if ((unsigned long)address % sizeof *address != 0) return -EINVAL;
   int command = operation & FUTEX_CMD_MASK;
+  clockid_t clock = operation & FUTEX_CLOCK_REALTIME ? CLOCK_REALTIME : CLOCK_MONOTONIC;
   uint32_t bits =
       command == FUTEX_WAIT_BITSET || command == FUTEX_WAKE_BITSET ? (uint32_t)third : FUTEX_BITSET_MATCH_ANY;
   if (bits == 0) return -EINVAL;
@@ -65,7 +66,7 @@ SYSCALL(futex, int *address, int operation, int value, const struct timespec *ti
   case FUTEX_WAIT_BITSET:
     if (!is_valid_time(time)) return -EINVAL;
     if (command == FUTEX_WAIT || time == NULL) return wait_futex(address, value, after_timespec(time), bits);
-    return wait_futex(address, value, (Deadline){from_timespec(*time), operation & FUTEX_CLOCK_REALTIME}, bits);
+    return wait_futex(address, value, (Deadline){from_timespec(*time), clock}, bits);
   case FUTEX_WAKE:
   case FUTEX_WAKE_BITSET:
     if (!(operation & FUTEX_PRIVATE_FLAG)) wake_other_processes(address);
