@@ -8,6 +8,7 @@
 import type { Stubs } from '../model/stack/stub.ts';
 import type { Call, Evidence, History, Json, JsonObject, Nanos, NodeId, WorldKind } from '../model/types.ts';
 import type { Random } from '../util/random.ts';
+import type { Activities } from './activity.ts';
 import type { ClusterMethods } from './cluster-methods.ts';
 import type { ReachedSite, SiteWatch } from './crash-sites.ts';
 import type { Capability, FaultSpec } from './faults.ts';
@@ -240,6 +241,8 @@ export interface Cluster extends ClusterMethods {
   tearWrite(node: NodeId): Promise<ActiveFault | undefined>;
   /** Syncs the data folders, as the kernel does by itself after about 30 s. Only present for containers. */
   syncDisks?(nodes: readonly NodeId[]): Promise<void>;
+  /** Reports what the nodes print, write and receive. Absent if the world can see none of that. */
+  readonly activities?: Activities;
   /** Watches and intercepts the calls between nodes and helpers. Only present if this run records calls. */
   readonly calls?: Calls;
   /** The stubs of outside providers, with the requests that they have received. Only present if the service has any. */

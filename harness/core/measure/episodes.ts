@@ -3,6 +3,7 @@
 import { hookFault } from '../model/steps.ts';
 import type { History, KnownViolation, Nanos, NodeEvent } from '../model/types.ts';
 import type { Anomaly, Verdict } from '../model/verdict.ts';
+import type { Round } from '../search/round.ts';
 import { mostRelevant } from '../test/known.ts';
 import { faultStartText } from './fault-times.ts';
 
@@ -16,6 +17,8 @@ export type EpisodeStart = {
   readonly kind: string;
   /** A fault may begin before the service has recovered from the last. */
   readonly overlaps: boolean;
+  /** Its only round. Absent in a history of 0.11.0, whose episodes had several that were not stored. */
+  readonly round?: Round;
 };
 
 /** The note that says what one round does. Data: a sentence. */

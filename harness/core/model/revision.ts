@@ -41,6 +41,8 @@ const firstRevisionWith = {
   leaderInRoundNotes: 4,
   /** The scenarios of a lock go on after a late grant, and ask until they have evidence. */
   lockEvidence: 4,
+  /** A long generated history plays rounds of steps, which it stores. */
+  storedRounds: 4,
 };
 
 export const runsWith = (change: keyof typeof firstRevisionWith, { revision = 0 }: HistoryHeader): boolean =>

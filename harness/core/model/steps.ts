@@ -1,5 +1,6 @@
 /** Steps pace a scenario by what the system does, where a fault plan paces it by the clock. */
 import type { Cluster } from '../faults/cluster.ts';
+import type { Round } from '../search/round.ts';
 import type { Random } from '../util/random.ts';
 import type {
   Completion,
@@ -68,6 +69,8 @@ export interface StepControls {
   readonly faultRandom: Random;
   /** See `Steps.rules`. */
   readonly rules: readonly Checker[];
+  /** The rounds that a search plays in place of drawn ones, as in a replay. */
+  readonly rounds?: readonly Round[] | undefined;
   /** The duration of the scenario. */
   readonly duration: Nanos;
   /** False in the replay of a run of 0.9.0, whose steps must stay exactly as they were. */

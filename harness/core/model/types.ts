@@ -340,6 +340,8 @@ export interface Changes {
   readonly stopEarly?: boolean;
   /** A generated history repeats this episode, and plays no other. */
   readonly episode?: number;
+  /** The run is one of many in a search. Its seed decides how many rounds it has, and only all together must cover everything. */
+  readonly isTrial?: boolean;
   /** The steps go on after these violations, because `knownFailures` accepts them. */
   readonly known?: readonly KnownViolation[];
   readonly continuation?: Continuation;

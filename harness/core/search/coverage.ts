@@ -1,0 +1,48 @@
+/** What a search has tried. One short trial tries little, so the trials of a search are added up before anything is called untested. */
+import { formatCount } from '../measure/format.ts';
+import type { History } from '../model/types.ts';
+
+export type SearchCoverage = {
+  /** By a heading and an item, such as `{ faults: { kill: 3 } }`. */
+  readonly counts: Readonly<Record<string, Readonly<Record<string, number>>>>;
+  /** Whether each goal was reached, by the clause that says that it was not: "no read reached n2". A missed goal makes a pass partial. */
+  readonly goals: Readonly<Record<string, boolean>>;
+  /** Clauses on what the promises leave out. */
+  readonly remarks: readonly string[];
+};
+
+/** The note that ends the rounds of a run. Data: a `SearchCoverage`. */
+export const coverageNote = 'search-coverage';
+
+export const searchCoverageOf = ({ events }: Pick<History, 'events'>): SearchCoverage | undefined =>
+  events.findLast(({ name }) => name === coverageNote)?.data as SearchCoverage | undefined;
+
+export const addCoverage = (a: SearchCoverage, b: SearchCoverage): SearchCoverage => ({
+  counts: merge(a.counts, b.counts, (some, others) => merge(some, others, (one, other) => one + other)),
+  goals: merge(a.goals, b.goals, (one, other) => one || other),
+  remarks: [...new Set([...a.remarks, ...b.remarks])],
+});
+
+export const missedGoals = ({ goals }: SearchCoverage): string[] => Object.keys(goals).filter((goal) => !goals[goal]);
+
+/** "rounds: 3 of single faults; faults: 2 kill, 1 pause" */
+export function describeCoverage({ counts, remarks }: SearchCoverage): string {
+  const clauses = Object.entries(counts).flatMap(([heading, items]) => {
+    const list = Object.entries(items).map(([item, count]) => `${formatCount(count)} ${item}`);
+    return list.length === 0 ? [] : `${heading}: ${list.join(', ')}`;
+  });
+  return [...clauses, ...remarks].join('; ');
+}
+
+function merge<Value>(
+  some: Readonly<Record<string, Value>>,
+  others: Readonly<Record<string, Value>>,
+  add: (one: Value, other: Value) => Value,
+): Record<string, Value> {
+  const sum = { ...some };
+  for (const [key, value] of Object.entries(others)) {
+    const earlier = sum[key];
+    sum[key] = earlier === undefined ? value : add(earlier, value);
+  }
+  return sum;
+}

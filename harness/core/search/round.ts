@@ -1,0 +1,99 @@
+/** A round of the search as plain data, which a history stores. `workloads/search` draws and plays it. */
+import type { SiteCall } from '../faults/crash-sites.ts';
+
+/** A short list of steps under one load. After the last step, all faults are healed and the data is read. */
+export type Round = {
+  /** The weights that drew it, as a plural such as `overlapping outages`. It is only a label. */
+  readonly kind: string;
+  /** Names the random stream of its load, so that it draws the same without the rounds before it. */
+  readonly stream: number;
+  /** Operations per second in the background. With 0, only the steps send requests. */
+  readonly rate: number;
+  /** The mean time between two calls of hooks in the background. Absent if there are none. */
+  readonly hooksEveryMs?: number;
+  readonly steps: readonly Step[];
+  readonly ending: Ending;
+};
+
+/**
+ * How the data is read after a round.
+ *
+ * - `read`: At the nodes that serve reads at that time.
+ * - `each-leads`: Each node that has recovered is also made to lead, and is read.
+ * - `each-leaves`: Each node is also cut off in turn, and the others must serve.
+ */
+export type Ending = 'read' | 'each-leads' | 'each-leaves';
+
+/** When the trigger fires, the move is made on the nodes that have the role. */
+export type Step = {
+  /** Names its random stream, so that it chooses the same without the steps before it. */
+  readonly stream: number;
+  readonly trigger: Trigger;
+  /** The time between the trigger and the move. */
+  readonly delayMs: number;
+  readonly role: Role;
+  readonly move: Move;
+};
+
+/** What a step waits for. If it does not come soon, the move is made anyway. `nth` counts from 1. */
+export type Trigger =
+  /** Only the step's delay. */
+  | { readonly on: 'time' }
+  /** The nodes that are not away acknowledge a new write. */
+  | { readonly on: 'acknowledgement' }
+  /** One of the nodes that are not away leads. No request is sent to find that out. */
+  | { readonly on: 'leader' }
+  | { readonly on: 'file'; readonly calls: readonly SiteCall[]; readonly nth: number }
+  /** A line of a node's log. The rarer a line has been, the likelier it fires. */
+  | { readonly on: 'line' }
+  /** A node receives data from another. Simulator only. */
+  | { readonly on: 'message'; readonly nth: number };
+
+export type Role =
+  | 'leader'
+  | 'follower'
+  | 'any'
+  | 'all'
+  /** A majority that does not include the leader. */
+  | 'followers'
+  /** The node at which the trigger fired. */
+  | 'cause'
+  /** The node of the step before. */
+  | 'same'
+  | 'longest-away'
+  | 'last-returned'
+  /** A broker or database that the nodes depend on. */
+  | 'backend';
+
+/** `by` is always the name of a nemesis. */
+export type Move =
+  /** With `othersReturn`, all earlier outages and faults of links end at the same time. */
+  | { readonly do: 'leave'; readonly by: string; readonly othersReturn: boolean }
+  | { readonly do: 'return' }
+  | { readonly do: 'restart'; readonly by: string }
+  /** All nodes crash, and all but this one start again. */
+  | { readonly do: 'restart-without'; readonly by: string }
+  /** `deaf` drops what the node receives, `mute` what it sends, and `link` what it exchanges with one other node. */
+  | { readonly do: 'cut'; readonly what: 'deaf' | 'mute' | 'link' }
+  /** What the node receives is queued. When it returns, it gets that in slices, between reads. */
+  | { readonly do: 'hold' }
+  /** Its open connections stall, and new ones work. When it returns, the old messages arrive. */
+  | { readonly do: 'stall' }
+  /** All links are slow for the rest of the round. */
+  | { readonly do: 'slow'; readonly byMs: number }
+  /** Sends operations without waiting for their answers: any of the load, or reads of the newest write. */
+  | { readonly do: 'send'; readonly what: 'requests' | 'reads'; readonly count: number }
+  /** The background load ends. */
+  | { readonly do: 'silence' }
+  | { readonly do: 'hook'; readonly name: string }
+  /** The node is asked to remove another from the group, or to add the removed one again. */
+  | { readonly do: 'change-members' }
+  /** The node is stopped, its files are damaged or erased, and it gets time to catch up. */
+  | { readonly do: 'damage'; readonly by: string }
+  /** A node is held before the least-tried of its file operations, crashed, and started again. */
+  | { readonly do: 'crash-at-site' }
+  /** One of the contract's own faults of this kind, which chooses its nodes. `choice` counts from 0. */
+  | { readonly do: 'fault'; readonly kind: string; readonly choice: number };
+
+/** The note that says what a step has done. Data: a sentence. */
+export const stepNote = 'step';
