@@ -109,6 +109,8 @@ export const flagsOf = ({
   otherFaults: _,
   known: __,
   continuation: ___,
+  isTrial: _isTrial,
+  rounds: _rounds,
   ...plain
 }: Overrides): string[] => [
   ...Object.entries(set ?? {}).flatMap(([name, value]) => ['--set', shellWord(`${name}=${value}`)]),

@@ -145,6 +145,7 @@ const schemas: Readonly<Record<HistoryLine['t'], LineSchema>> = {
         workload: optional(string),
         stopEarly: optional(boolean),
         episode: optional(count),
+        isTrial: optional(boolean),
         known: optional(listOf(object({ anomaly: optional(string), finding: optional(string) }))),
         continuation: optional(object({ episode: count, elapsed: time })),
         otherFaults: optional(boolean),

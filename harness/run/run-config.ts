@@ -6,6 +6,7 @@
 import { isAsPlanned } from '../core/model/as-planned.ts';
 import type { Driver } from '../core/model/driver.ts';
 import type { Overrides } from '../core/model/finding.ts';
+import type { Steps } from '../core/model/steps.ts';
 import type {
   Control,
   FailurePattern,
@@ -30,6 +31,7 @@ import type {
 } from '../core/model/types.ts';
 import type { Checker } from '../core/model/verdict.ts';
 import type { Fork, World, WorldOptions } from '../core/model/world.ts';
+import type { Round } from '../core/search/round.ts';
 import { type Test, type VariantName, variantOf, withoutSignal } from '../core/test/test.ts';
 import { defined } from '../core/util/defined.ts';
 import { HarnessError } from '../core/util/errors.ts';
@@ -124,13 +126,14 @@ export const withKnown = (test: Control, overrides: Overrides, known: Overrides[
 
 /** Steps depend on their own load and faults, so they take only the user's settings, and a duration if they are open-ended. */
 export function scenarioOf(test: Control, world: WorldKind, overrides: Overrides = {}): Scenario {
-  const { nemesis, faultPlan, ...changes } = overrides;
+  const { nemesis, faultPlan, rounds, ...changes } = overrides;
   const { stopEarly: _, otherFaults: __, episode: ___, set, ...fields } = changes;
   const planned = { ...test.scenario, ...(world === 'docker' ? test.inDocker : {}) };
   const settings = set && { ...planned.settings, ...set };
   if (planned.steps !== undefined) {
     const duration = planned.steps.isOpenEnded ? fields.duration : undefined;
-    return { ...planned, ...defined({ settings, duration }) };
+    const steps = rounds && withRounds(planned.steps, rounds);
+    return { ...planned, ...defined({ settings, duration, steps }) };
   }
   const scenario = { ...planned, ...fields };
   const faults = nemesis?.split(',').map((name) => repeatedFault(name, scenario.duration)) ?? faultPlan;
@@ -141,6 +144,11 @@ export function scenarioOf(test: Control, world: WorldKind, overrides: Overrides
     ...defined({ varied: variedWithout(planned, changes), faults, settings }),
   };
 }
+
+const withRounds = (steps: Steps, rounds: readonly Round[]): Steps => ({
+  ...steps,
+  run: (controls) => steps.run({ ...controls, rounds }),
+});
 
 /** A value that the user has set is no longer drawn from the seed. */
 function variedWithout({ varied, workload }: Scenario, chosen: Changes): Varied | undefined {
@@ -158,7 +166,7 @@ function variedWithout({ varied, workload }: Scenario, chosen: Changes): Varied 
 
 /** The overrides as a history's header records them. The faults themselves are in the header's schedule. */
 export function changesOf(overrides: Overrides): { readonly changed?: Changes } {
-  const { nemesis, faultPlan, ...changes } = overrides;
+  const { nemesis, faultPlan, rounds: _, ...changes } = overrides;
   const otherFaults = nemesis !== undefined || (faultPlan !== undefined && !isSingleCrashPoint(faultPlan));
   const changed = otherFaults ? { ...changes, otherFaults } : changes;
   return Object.keys(changed).length === 0 ? {} : { changed };

@@ -2,6 +2,7 @@
 
 import type { MatrixFault } from '../matrix/fault-model.ts';
 import type { NightlyChanges, WorstValue } from '../nights/model.ts';
+import type { Round } from '../search/round.ts';
 import type { Concern, Failure, Outcome } from '../test/outcome.ts';
 import type { Sweep } from '../test/points.ts';
 import type { Test, VariantName } from '../test/test.ts';
@@ -317,6 +318,8 @@ export interface Overrides extends Changes {
   readonly nemesis?: string;
   /** Replaces the scenario's faults. */
   readonly faultPlan?: readonly FaultPlan[];
+  /** Replaces the rounds that a search would draw. A history has them in its notes, not in its header. */
+  readonly rounds?: readonly Round[];
 }
 
 /** The options of a suite, other than patterns and seeds. */
