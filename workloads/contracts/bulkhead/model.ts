@@ -13,6 +13,7 @@ import { counted } from '../../../harness/core/measure/format.ts';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { itemAt } from '../../../harness/core/util/asserted.ts';
+import { countWhile, maxOf, runningMax } from '../../lib/sorted.ts';
 import type { Candidate, Given, Need } from '../parts/definition.ts';
 import { nameOf, promisesOf, requestsTo } from '../parts/dependency.ts';
 import {
@@ -29,7 +30,6 @@ import { sparesOthers } from '../parts/guarded/isolation.ts';
 import { breakerOf, hasAny, successesToClose } from '../parts/guarded/scenario.ts';
 import { indicesOf } from '../parts/history.ts';
 import { limit } from '../parts/limits.ts';
-import { countWhile, maxOf, runningMax } from '../parts/sorted.ts';
 import { durationText } from '../parts/unpromised.ts';
 import type { Promises } from './options.ts';
 import { admissionRules } from './rules/admission.ts';

@@ -1,8 +1,8 @@
 /** The operations of a generated history. */
 import type { Invocation, NodeId } from '../../../harness/core/model/types.ts';
-import { turnsOn } from '../parts/generated/draws.ts';
-import type { Generation } from '../parts/generated/generation.ts';
-import { newestKey, nodeOfClient } from '../parts/generated/load.ts';
+import { turnsOn } from '../../search/draws.ts';
+import type { Generation } from '../../search/generation.ts';
+import { newestKey, nodeOfClient } from '../../search/load.ts';
 import { isOk } from '../parts/history.ts';
 import { createKeyPicker, createNewKeys } from '../parts/rows/key-names.ts';
 import { isUpdate } from './rules/periods.ts';

@@ -1,9 +1,9 @@
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { JsonObject } from '../../../harness/core/model/types.ts';
+import { turnsOn } from '../../search/draws.ts';
+import { type FaultChoice, survivedCrashes } from '../../search/faults.ts';
+import { generate } from '../old-runs/episodes.ts';
 import { degrade } from '../parts/dependency.ts';
-import { turnsOn } from '../parts/generated/draws.ts';
-import { type FaultChoice, survivedCrashes } from '../parts/generated/faults.ts';
-import { generate } from '../parts/generated/generate.ts';
 import { backendsOf, eventRateOf, pipelineFaults, pipelineNemeses, takeDown } from '../parts/pipeline.ts';
 import { killWithEvents } from './scenarios/faults.ts';
 import { type Bus, keys, scenario } from './scenarios/scenario.ts';

@@ -24,6 +24,7 @@ import {
   valid,
 } from '../../../harness/core/model/verdict.ts';
 import { groupBy } from '../../../harness/core/util/groups.ts';
+import { runningMax } from '../../lib/sorted.ts';
 import { asOperations, summarizing } from '../parts/anomalies.ts';
 import type { Given } from '../parts/definition.ts';
 import { requestsTo } from '../parts/dependency.ts';
@@ -31,7 +32,6 @@ import { isOk } from '../parts/history.ts';
 import { callsOf, hasSucceeded } from '../parts/hooks.ts';
 import { limit, type Measurement, transitMargin } from '../parts/limits.ts';
 import { isPoisoning, whyStopped } from '../parts/pipeline.ts';
-import { runningMax } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
 import { ledgerOf, resetsOf, type Setup, setupOf, warmUpKey } from './rules/ledger.ts';
 

@@ -1,9 +1,9 @@
 /** The generated history of a table with an index. */
 
 import { milliseconds } from '../../../harness/core/model/define.ts';
-import { turnsOn } from '../parts/generated/draws.ts';
-import { onEach, survivedCrashes } from '../parts/generated/faults.ts';
-import { generate } from '../parts/generated/generate.ts';
+import { turnsOn } from '../../search/draws.ts';
+import { onEach, survivedCrashes } from '../../search/faults.ts';
+import { generate } from '../old-runs/episodes.ts';
 import { hooksByName, randomHook } from '../parts/hooks.ts';
 import { rows, scenario } from './scenarios/table.ts';
 

@@ -13,6 +13,7 @@ import { formatCount, formatDuration } from '../../../harness/core/measure/forma
 import type { History, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import { abstained, type Checker, invalid, valid } from '../../../harness/core/model/verdict.ts';
 import { groupsOf } from '../../../harness/core/util/groups.ts';
+import { countWhile, runningMax } from '../../lib/sorted.ts';
 import type { Candidate, Given } from '../parts/definition.ts';
 import { endOf, injected, isOk } from '../parts/history.ts';
 import { callsOf, hasSucceeded } from '../parts/hooks.ts';
@@ -20,7 +21,6 @@ import { limit, transitMargin } from '../parts/limits.ts';
 import { recoveryTime } from '../parts/restarts.ts';
 import { namingLosses } from '../parts/rows/losses.ts';
 import { freshReads, writtenValues } from '../parts/rows/reads.ts';
-import { countWhile, runningMax } from '../parts/sorted.ts';
 import { lagOf, type Promises } from './options.ts';
 import { atomicBatches } from './rules/batches.ts';
 import { rowByRow } from './rules/bulk.ts';

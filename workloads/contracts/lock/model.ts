@@ -14,9 +14,9 @@ import { formatCount, formatDuration } from '../../../harness/core/measure/forma
 import type { History, Operation } from '../../../harness/core/model/types.ts';
 import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../harness/core/model/verdict.ts';
 import { groupsOf } from '../../../harness/core/util/groups.ts';
+import { countWhile, largestSoFar } from '../../lib/sorted.ts';
 import type { Given } from '../parts/definition.ts';
 import { endOf, successesOf } from '../parts/history.ts';
-import { countWhile, largestSoFar } from '../parts/sorted.ts';
 import { leaseOf, type Promises } from './options.ts';
 import { grantsWhenFree, handovers, holderKeepsLock } from './rules/availability.ts';
 import { expiry } from './rules/expiry.ts';

@@ -6,11 +6,11 @@ import { seconds } from '../../../harness/core/model/define.ts';
 import type { RecoveryControls } from '../../../harness/core/model/steps.ts';
 import type { History, Invocation, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import { groupsOf } from '../../../harness/core/util/groups.ts';
+import { maxOf, runningMax } from '../../lib/sorted.ts';
 import type { Given } from '../parts/definition.ts';
 import { endOf, injected, isOk } from '../parts/history.ts';
 import { noiseOf, transitMargin } from '../parts/limits.ts';
 import { mayBeCanceled } from '../parts/sequences/cancellation.ts';
-import { maxOf, runningMax } from '../parts/sorted.ts';
 import { leaseOf, type Promises } from './options.ts';
 import {
   byLock,

@@ -12,10 +12,10 @@
 import { crashes } from '../../../checkers/availability/crashes.ts';
 import type { History, NodeEvent, NodeId } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
+import { runningMax } from '../../lib/sorted.ts';
 import type { Given } from '../parts/definition.ts';
 import { endOf, injected, isOk } from '../parts/history.ts';
 import { unrepairedNodes } from '../parts/recovery.ts';
-import { runningMax } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
 import { lossPerBitFlip } from './rules/losses.ts';
 import { appendsOf } from './rules/records.ts';

@@ -12,9 +12,9 @@ import {
   needsOperation,
   needsPromise,
 } from '../parts/definition.ts';
-import { generatedPattern } from '../parts/generated/pattern.ts';
 import { flag, survivesKill, survivesPowerLoss } from '../parts/promises.ts';
 import { rowOperations } from '../parts/rows/rows.ts';
+import { generatedPattern } from '../parts/search.ts';
 import { requireNeeds, requireNodes } from '../parts/validation.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';

@@ -1,13 +1,13 @@
 /** Generated histories of a sharded store. */
 
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
-import { compareReplicas, readsToAudit } from '../parts/generated/audit.ts';
-import { turnsOn } from '../parts/generated/draws.ts';
-import { type FaultChoice, isolating, nemesesOfReplicas, onEach, survivedCrashes } from '../parts/generated/faults.ts';
-import { generate } from '../parts/generated/generate.ts';
-import type { Generation } from '../parts/generated/generation.ts';
-import { hasEpisodes, type Replicas } from '../parts/generated/generation.ts';
-import { awaitSuccess, clientsFor, newestKey, nodeOfClient } from '../parts/generated/load.ts';
+import { compareReplicas, readsToAudit } from '../../search/audit.ts';
+import { turnsOn } from '../../search/draws.ts';
+import { type FaultChoice, isolating, nemesesOfReplicas, onEach, survivedCrashes } from '../../search/faults.ts';
+import type { Generation } from '../../search/generation.ts';
+import { hasEpisodes, type Replicas } from '../../search/generation.ts';
+import { awaitSuccess, clientsFor, newestKey, nodeOfClient } from '../../search/load.ts';
+import { generate } from '../old-runs/episodes.ts';
 import { createKeyPicker } from '../parts/rows/key-names.ts';
 import { inBatches, keysWrittenSince } from '../parts/rows/rows.ts';
 import { createMover, type FirstCall, type Mover, perform } from './scenarios/mover.ts';

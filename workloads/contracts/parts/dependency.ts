@@ -9,9 +9,9 @@ import type { History, Invocation, JsonObject, Nanos, Operation } from '../../..
 import { Refusal } from '../../../harness/core/util/errors.ts';
 import type { ContractService } from '../../../harness/service/contracts/contract.ts';
 import { mistake, suggestion } from '../../../harness/service/mistakes.ts';
+import { countWhile } from '../../lib/sorted.ts';
 import { endOf } from './history.ts';
 import { remembered } from './remembered.ts';
-import { countWhile } from './sorted.ts';
 import { tryOut } from './try-out.ts';
 
 /** A stub or a group of them, or one of their routes. These are options of the nemesis `dependency`. */

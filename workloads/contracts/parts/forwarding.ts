@@ -5,13 +5,13 @@ import type { StepControls } from '../../../harness/core/model/steps.ts';
 import type { History, Invocation, Nanos, Operation } from '../../../harness/core/model/types.ts';
 import { groupBy, groupsOf } from '../../../harness/core/util/groups.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
+import { ascending, countWhile, maxOf } from '../../lib/sorted.ts';
 import { type Dependency, requestsTo, tryThrough } from './dependency.ts';
 import { isOk } from './history.ts';
 import { calledIn, never } from './intervals.ts';
 import { createNames, keysOf, requireKey } from './keys.ts';
 import type { Measurement } from './limits.ts';
 import { noiseOf } from './limits.ts';
-import { ascending, countWhile, maxOf } from './sorted.ts';
 
 export interface Forwarded extends StubExchange {
   readonly call: Operation;

@@ -13,11 +13,11 @@ import {
 } from '../../../harness/core/model/steps.ts';
 import type { Completion, History, Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import { groupBy } from '../../../harness/core/util/groups.ts';
+import { countWhile } from '../../lib/sorted.ts';
+import type { RandomHook } from '../../search/background.ts';
 import { wasHookDeclined } from './completions.ts';
 import type { Given } from './definition.ts';
-import type { RandomHook } from './generated/background.ts';
 import { type Injected, injected } from './history.ts';
-import { countWhile } from './sorted.ts';
 
 export type HookCall = Injected & { readonly outcome: HookOutcome['type']; readonly wasDeclined: boolean };
 

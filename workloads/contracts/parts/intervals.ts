@@ -2,8 +2,8 @@
 
 import type { Interval } from '../../../harness/core/measure/phases.ts';
 import type { Fault, Nanos, Operation } from '../../../harness/core/model/types.ts';
+import { countWhile, runningMax } from '../../lib/sorted.ts';
 import { endOf } from './history.ts';
-import { countWhile, runningMax } from './sorted.ts';
 
 export const never = Number.POSITIVE_INFINITY;
 

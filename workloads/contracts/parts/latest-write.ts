@@ -2,9 +2,9 @@
 
 import { precedes } from '../../../harness/core/history/precedes.ts';
 import type { History, Json, Nanos, Operation } from '../../../harness/core/model/types.ts';
+import { countWhile } from '../../lib/sorted.ts';
 import { endOf, isOk } from './history.ts';
 import { writesByKey } from './rows/reads.ts';
-import { countWhile } from './sorted.ts';
 
 /** A value of a key. Null stands for no value. */
 export interface Version {

@@ -6,15 +6,15 @@ import { seconds } from '../../../harness/core/model/define.ts';
 import type { Find, InjectedFault, RecoveryControls, StepControls } from '../../../harness/core/model/steps.ts';
 import type { Fault, History, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import { preferring } from '../../../harness/core/util/preferring.ts';
+import { countWhile, runningMax } from '../../lib/sorted.ts';
+import type { FaultChoice } from '../../search/faults.ts';
+import { onEach, survivedCrashes } from '../../search/faults.ts';
 import { hasStatus } from './completions.ts';
 import type { Call } from './definition.ts';
-import type { FaultChoice } from './generated/faults.ts';
-import { onEach, survivedCrashes } from './generated/faults.ts';
 import { hasExited } from './history.ts';
 import { noiseOf } from './limits.ts';
 import { oneOf } from './promises.ts';
 import { finalExitsOf } from './restarts.ts';
-import { countWhile, runningMax } from './sorted.ts';
 
 export const delivery = oneOf('at-most-once', 'at-least-once', 'exactly-once');
 

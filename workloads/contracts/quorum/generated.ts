@@ -2,12 +2,12 @@
 
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { InjectedFault } from '../../../harness/core/model/steps.ts';
-import { compareReplicas, readsToAudit } from '../parts/generated/audit.ts';
-import { turnsOn } from '../parts/generated/draws.ts';
-import { type FaultChoice, nemesesOfReplicas, onEach, survivedCrashes } from '../parts/generated/faults.ts';
-import { generate } from '../parts/generated/generate.ts';
-import type { Generation, Replicas } from '../parts/generated/generation.ts';
-import { awaitSuccess, clientsFor, newestKey, nodeOfClient } from '../parts/generated/load.ts';
+import { compareReplicas, readsToAudit } from '../../search/audit.ts';
+import { turnsOn } from '../../search/draws.ts';
+import { type FaultChoice, nemesesOfReplicas, onEach, survivedCrashes } from '../../search/faults.ts';
+import type { Generation, Replicas } from '../../search/generation.ts';
+import { awaitSuccess, clientsFor, newestKey, nodeOfClient } from '../../search/load.ts';
+import { generate } from '../old-runs/episodes.ts';
 import { hooksByName } from '../parts/hooks.ts';
 import { createKeyPicker, randomKey } from '../parts/rows/key-names.ts';
 import { largest } from './scenarios/scripts.ts';

@@ -14,6 +14,7 @@ import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { History } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { itemAt } from '../../../harness/core/util/asserted.ts';
+import { maxOf } from '../../lib/sorted.ts';
 import type { Candidate, Given } from '../parts/definition.ts';
 import { countBefore, type Dependency, nameOf, requestsTo } from '../parts/dependency.ts';
 import {
@@ -28,7 +29,6 @@ import {
 import { reportsFailures, withoutFallback } from '../parts/guarded/effects.ts';
 import { indicesOf } from '../parts/history.ts';
 import { limit } from '../parts/limits.ts';
-import { maxOf } from '../parts/sorted.ts';
 import { durationText } from '../parts/unpromised.ts';
 import { type Promises, retriedKinds } from './options.ts';
 import { failedWith, isPrompt, type Retry, retriesOf } from './rules/attempts.ts';

@@ -23,6 +23,7 @@ import {
   valid,
 } from '../../../harness/core/model/verdict.ts';
 import { groupBy, groupsOf } from '../../../harness/core/util/groups.ts';
+import { maxOf } from '../../lib/sorted.ts';
 import { isRateLimited } from '../parts/completions.ts';
 import type { Given } from '../parts/definition.ts';
 import { callsOf, type Forwarded, forwardedTo, latencyOf, openAtOnce, shownBy } from '../parts/forwarding.ts';
@@ -30,7 +31,6 @@ import { injected, isOk } from '../parts/history.ts';
 import { loneCalls, overlapsAny, spanOf } from '../parts/intervals.ts';
 import { limit, type Measurement, noiseOf, notesOf } from '../parts/limits.ts';
 import { heldUnderOverload } from '../parts/overload.ts';
-import { maxOf } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
 
 export const model = ({ promises }: Given<Promises>): readonly Checker[] => [

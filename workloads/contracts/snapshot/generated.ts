@@ -2,9 +2,9 @@
 
 import { milliseconds } from '../../../harness/core/model/define.ts';
 import type { Invocation } from '../../../harness/core/model/types.ts';
-import { turnsOn } from '../parts/generated/draws.ts';
-import { onEach, survivedCrashes } from '../parts/generated/faults.ts';
-import { generate } from '../parts/generated/generate.ts';
+import { turnsOn } from '../../search/draws.ts';
+import { onEach, survivedCrashes } from '../../search/faults.ts';
+import { generate } from '../old-runs/episodes.ts';
 import { hooksByName, randomHook } from '../parts/hooks.ts';
 import { killingEachTier } from '../parts/pipeline.ts';
 import { payees, payers } from './rules/comparisons.ts';

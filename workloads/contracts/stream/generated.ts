@@ -1,7 +1,7 @@
 import { seconds } from '../../../harness/core/model/define.ts';
-import { turnsOn } from '../parts/generated/draws.ts';
-import { survivedCrashes } from '../parts/generated/faults.ts';
-import { generate } from '../parts/generated/generate.ts';
+import { turnsOn } from '../../search/draws.ts';
+import { survivedCrashes } from '../../search/faults.ts';
+import { generate } from '../old-runs/episodes.ts';
 import { hooksByName, randomHook } from '../parts/hooks.ts';
 import { eventRateOf, pipelineFaults, pipelineNemeses } from '../parts/pipeline.ts';
 import { collect, emitOne } from './scenarios/job.ts';

@@ -11,13 +11,13 @@
 import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
 import type { Nanos, Operation } from '../../../harness/core/model/types.ts';
 import { abstained, type Checker, invalid, measured, unknown, valid } from '../../../harness/core/model/verdict.ts';
+import { maxOf } from '../../lib/sorted.ts';
 import { summarizing } from '../parts/anomalies.ts';
 import type { Given } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';
 import { limit, transitMargin } from '../parts/limits.ts';
 import { whyStopped } from '../parts/pipeline.ts';
 import { recoveryTime } from '../parts/restarts.ts';
-import { maxOf } from '../parts/sorted.ts';
 import type { Promises } from './options.ts';
 import { isShort, mayLose, type Window, waitsForResults, windowsOf } from './rules/windows.ts';
 

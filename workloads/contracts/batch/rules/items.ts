@@ -3,13 +3,13 @@ import { longestContractText, type StubExchange } from '../../../../harness/core
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { Fault, History, JsonObject, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
+import { runningMin } from '../../../lib/sorted.ts';
 import { requestsTo, wasTaken } from '../../parts/dependency.ts';
 import { requestsByKey } from '../../parts/forwarding.ts';
 import { endOf, isOk } from '../../parts/history.ts';
 import { faultSpanOf, never, overlapsAny } from '../../parts/intervals.ts';
 import { noiseOf } from '../../parts/limits.ts';
 import { remembered } from '../../parts/remembered.ts';
-import { runningMin } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 
 export interface Item extends Operation {

@@ -8,13 +8,13 @@ import { seconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import { abstained, type Checker, invalid, measured, valid } from '../../../../harness/core/model/verdict.ts';
 import { groupsOf } from '../../../../harness/core/util/groups.ts';
+import { countWhile, maxOf, runningMax, runningMin } from '../../../lib/sorted.ts';
 import { requestsTo } from '../../parts/dependency.ts';
 import { closingTime } from '../../parts/forwarding.ts';
 import { endOf, isOk } from '../../parts/history.ts';
 import { never, overlapsAny, spanOf } from '../../parts/intervals.ts';
 import { keysOf, withKey } from '../../parts/keys.ts';
 import { limit, type Measurement, noiseOf, transitMargin } from '../../parts/limits.ts';
-import { countWhile, maxOf, runningMax, runningMin } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import {
   batchesOf,

@@ -6,6 +6,7 @@ import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { itemAt } from '../../../../harness/core/util/asserted.ts';
+import { maxOf, runningMax } from '../../../lib/sorted.ts';
 import { requestsTo } from '../../parts/dependency.ts';
 import {
   burstsOf,
@@ -18,7 +19,6 @@ import {
 } from '../../parts/guarded/calls.ts';
 import { spanOf } from '../../parts/intervals.ts';
 import { limit, transitMargin } from '../../parts/limits.ts';
-import { maxOf, runningMax } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import { citedAt, levelsOf, mostDuring } from './occupancy.ts';
 

@@ -1,9 +1,9 @@
 /** Counts how many calls or requests were open at each moment. */
 import type { Interval } from '../../../../harness/core/measure/phases.ts';
 import type { Nanos } from '../../../../harness/core/model/types.ts';
+import { countWhile } from '../../../lib/sorted.ts';
 import { type GuardedCall, mostCited, positionAt } from '../../parts/guarded/calls.ts';
 import { indicesOf } from '../../parts/history.ts';
-import { countWhile } from '../../parts/sorted.ts';
 
 /** From this time on, this many are open. */
 export interface Level {

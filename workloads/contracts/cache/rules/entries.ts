@@ -3,10 +3,10 @@
 import { wasServed } from '../../../../harness/core/measure/stub-traffic.ts';
 import type { History, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
+import { lastWhile } from '../../../lib/sorted.ts';
 import type { Given } from '../../parts/definition.ts';
 import { endOf, isOk } from '../../parts/history.ts';
 import { never, overlapCounter, spanOf } from '../../parts/intervals.ts';
-import { lastWhile } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import type { Load, Timeline } from './timeline.ts';
 import { hasFailed, slackAt, timelinesOf } from './timeline.ts';

@@ -4,11 +4,11 @@ import { precedes } from '../../../../harness/core/history/precedes.ts';
 import type { History, Operation } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { groupsOf } from '../../../../harness/core/util/groups.ts';
+import { countWhile } from '../../../lib/sorted.ts';
 import { requestsDuring } from '../../parts/dependency.ts';
 import { requestsByKey } from '../../parts/forwarding.ts';
 import { endOf, successesOf } from '../../parts/history.ts';
 import { limit, type Measurement } from '../../parts/limits.ts';
-import { countWhile } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import { loadsOf } from './reads.ts';
 

@@ -4,11 +4,11 @@ import { milliseconds, seconds } from '../../../../harness/core/model/define.ts'
 import type { Nanos } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { groupsOf } from '../../../../harness/core/util/groups.ts';
+import { countWhile, firstAfter, largestSoFar } from '../../../lib/sorted.ts';
 import { endOf, indicesOf } from '../../parts/history.ts';
 import { keysOf } from '../../parts/keys.ts';
 import type { Measurement } from '../../parts/limits.ts';
 import { limit, transitMargin } from '../../parts/limits.ts';
-import { countWhile, firstAfter, largestSoFar } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import type { Load, Timeline } from './timeline.ts';
 import { timelinesOf } from './timeline.ts';

@@ -7,6 +7,7 @@ import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
 import { memoized } from '../../../../harness/core/util/memoized.ts';
+import { countWhile, firstAfter, largestSoFar } from '../../../lib/sorted.ts';
 import type { Dependency } from '../../parts/dependency.ts';
 import { requestsTo } from '../../parts/dependency.ts';
 import { requestsByKey } from '../../parts/forwarding.ts';
@@ -15,7 +16,6 @@ import { latestEnd, never } from '../../parts/intervals.ts';
 import { keysOf } from '../../parts/keys.ts';
 import { noiseOf } from '../../parts/limits.ts';
 import { mayBeCanceled } from '../../parts/sequences/cancellation.ts';
-import { countWhile, firstAfter, largestSoFar } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import { isLoad } from './reads.ts';
 

@@ -2,9 +2,9 @@
 
 import { seconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos } from '../../../../harness/core/model/types.ts';
+import { firstAfter } from '../../../lib/sorted.ts';
 import type { Candidate, Given } from '../../parts/definition.ts';
 import { transitMargin } from '../../parts/limits.ts';
-import { firstAfter } from '../../parts/sorted.ts';
 import { durationText } from '../../parts/unpromised.ts';
 import type { Promises } from '../options.ts';
 import type { Timeline } from '../rules/timeline.ts';

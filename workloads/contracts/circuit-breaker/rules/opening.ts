@@ -4,11 +4,11 @@ import type { Interval } from '../../../../harness/core/measure/phases.ts';
 import type { History, Nanos } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { itemAt } from '../../../../harness/core/util/asserted.ts';
+import { countWhile } from '../../../lib/sorted.ts';
 import { nameOf } from '../../parts/dependency.ts';
 import { mostCited, usualTime } from '../../parts/guarded/calls.ts';
 import { narrowerListHint, successesToClose } from '../../parts/guarded/scenario.ts';
 import { limit, type Measurement } from '../../parts/limits.ts';
-import { countWhile } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import { callsSinceReady, citedUpTo, mayHaveWaited, type Round, resultsOf, roundsOf } from './rounds.ts';
 import {

@@ -6,6 +6,7 @@ import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos } from '../../../../harness/core/model/types.ts';
 import { itemAt } from '../../../../harness/core/util/asserted.ts';
 import { assert } from '../../../../harness/core/util/errors.ts';
+import { maxOf } from '../../../lib/sorted.ts';
 import {
   callsOf,
   type GuardedCall,
@@ -20,7 +21,6 @@ import {
 import { includesStatus, successesToClose } from '../../parts/guarded/scenario.ts';
 import { indicesOf } from '../../parts/history.ts';
 import { remembered } from '../../parts/remembered.ts';
-import { maxOf } from '../../parts/sorted.ts';
 import { isClientError } from '../../parts/statuses.ts';
 import type { Promises } from '../options.ts';
 import { fewestFailures, type Result } from './threshold.ts';

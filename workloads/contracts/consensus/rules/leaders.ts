@@ -5,11 +5,12 @@ import type { Interval } from '../../../../harness/core/measure/phases.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { Fault, History, NodeId } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
+import { countWhile } from '../../../lib/sorted.ts';
+import { calledIn, leaderAt } from '../../../lib/timeline.ts';
 import type { Given } from '../../parts/definition.ts';
 import { injected, isOk } from '../../parts/history.ts';
 import { limit, type Measurement, noiseOf } from '../../parts/limits.ts';
-import { calledIn, leaderAt, mayMeetRecovery } from '../../parts/rows/timeline.ts';
-import { countWhile } from '../../parts/sorted.ts';
+import { mayMeetRecovery } from '../../parts/rows/timeline.ts';
 import type { Promises } from '../options.ts';
 import { disruptionsOf, isUpdate, meetsHealthyGroup, nodesLostTo, type Period, periodsOf } from './periods.ts';
 

@@ -2,7 +2,7 @@
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { InjectedFault } from '../../../../harness/core/model/steps.ts';
 import type { NodeId } from '../../../../harness/core/model/types.ts';
-import { alongside } from '../../parts/generated/background.ts';
+import { alongside } from '../../../search/background.ts';
 import { type Group, names } from './group.ts';
 import { scenario } from './scenario.ts';
 

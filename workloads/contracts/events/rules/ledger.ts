@@ -3,13 +3,13 @@
 import { hookFault } from '../../../../harness/core/model/steps.ts';
 import type { History, Json, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import { memoized } from '../../../../harness/core/util/memoized.ts';
+import { maxOf } from '../../../lib/sorted.ts';
 import type { Given } from '../../parts/definition.ts';
 import { requestsTo, wasHeld, wasTaken } from '../../parts/dependency.ts';
 import { type Injected, injected, isOk, successesOf } from '../../parts/history.ts';
 import { namesIn } from '../../parts/keys.ts';
 import { isPoisoning, waitsOf } from '../../parts/pipeline.ts';
 import { recoveryTime } from '../../parts/restarts.ts';
-import { maxOf } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 
 export type Setup = Pick<Given<Promises>, 'promises' | 'has'> & { readonly recovery: Nanos };

@@ -4,6 +4,7 @@ import { milliseconds, seconds } from '../../../../harness/core/model/define.ts'
 import type { RecoveryControls, StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Json, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import { Refusal } from '../../../../harness/core/util/errors.ts';
+import { maxOf } from '../../../lib/sorted.ts';
 import type { Given, Need, ScenarioDefinition } from '../../parts/definition.ts';
 import { nameOf, requestsTo } from '../../parts/dependency.ts';
 import { isOk, successesOf } from '../../parts/history.ts';
@@ -11,7 +12,6 @@ import { callsOf, hasSucceeded } from '../../parts/hooks.ts';
 import { countUpTo, createNames, withKey } from '../../parts/keys.ts';
 import { accepting202, mustResume, requireRunning, sparesProducer } from '../../parts/pipeline.ts';
 import { hasWorked, recoveryTime } from '../../parts/restarts.ts';
-import { maxOf } from '../../parts/sorted.ts';
 import { tryOut } from '../../parts/try-out.ts';
 import { nodesNamed } from '../../parts/validation.ts';
 import { keepsDelivery } from '../model.ts';

@@ -8,6 +8,7 @@ import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { assert } from '../../../../harness/core/util/errors.ts';
+import { ascending, maxOf } from '../../../lib/sorted.ts';
 import { countBefore, requestsTo } from '../../parts/dependency.ts';
 import { mostOpen, shownBy } from '../../parts/forwarding.ts';
 import { endOf } from '../../parts/history.ts';
@@ -16,7 +17,6 @@ import { keysOf } from '../../parts/keys.ts';
 import { limit, type Measurement, transitMargin } from '../../parts/limits.ts';
 import { heldUnderOverload } from '../../parts/overload.ts';
 import { remembered } from '../../parts/remembered.ts';
-import { ascending, maxOf } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 
 /** After this time without a query or a request, no request of an earlier query is on its way. */

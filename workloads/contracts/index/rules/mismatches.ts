@@ -4,9 +4,9 @@ import { seconds } from '../../../../harness/core/model/define.ts';
 import type { History, Invocation, Json, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
 import { memoized } from '../../../../harness/core/util/memoized.ts';
+import { countWhile, runningMax } from '../../../lib/sorted.ts';
 import { endOf, isOk, successesOf } from '../../parts/history.ts';
 import { replacedAt, type Version, versionsIn } from '../../parts/latest-write.ts';
-import { countWhile, runningMax } from '../../parts/sorted.ts';
 import type { Range } from '../options.ts';
 
 export function matches({ input }: Invocation, value: Json | undefined): boolean {

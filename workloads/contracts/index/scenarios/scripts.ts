@@ -1,8 +1,8 @@
 /** Situations in which an index may come to disagree with its table. */
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
+import { withBackgroundHooks } from '../../../search/background.ts';
 import type { ScenarioDefinition } from '../../parts/definition.ts';
 import { needsHook, needsOperation, needsPromise, severalNodes } from '../../parts/definition.ts';
-import { withBackgroundHooks } from '../../parts/generated/background.ts';
 import { endOf, injected, isOk } from '../../parts/history.ts';
 import { callsOf, completeHook, crashDuringHook, randomHook } from '../../parts/hooks.ts';
 import { survivesKill, survivesPowerLoss, worstCrash } from '../../parts/promises.ts';

@@ -5,9 +5,9 @@ import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { groupBy, groupsOf } from '../../../../harness/core/util/groups.ts';
+import { firstAfter, lastWhile } from '../../../lib/sorted.ts';
 import { endOf } from '../../parts/history.ts';
 import { limit, type Measurement } from '../../parts/limits.ts';
-import { firstAfter, lastWhile } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import { isGrant, isRefusal, mayHaveRenewed } from './holds.ts';
 

@@ -6,11 +6,11 @@ import type { Interval } from '../../../../harness/core/measure/phases.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import { groupBy, groupsOf } from '../../../../harness/core/util/groups.ts';
+import { firstAfter, largestSoFar } from '../../../lib/sorted.ts';
 import { endOf, injected, isOk } from '../../parts/history.ts';
 import { never } from '../../parts/intervals.ts';
 import { remembered } from '../../parts/remembered.ts';
 import type { Cancellation } from '../../parts/sequences/cancellation.ts';
-import { firstAfter, largestSoFar } from '../../parts/sorted.ts';
 import type { Grant, Holder } from '../options.ts';
 
 export interface Hold extends Holder {

@@ -7,9 +7,9 @@
  *    1,100 ms  acquire k for c  → granted
  */
 import type { Nanos, Operation } from '../../../../harness/core/model/types.ts';
+import { countWhile } from '../../../lib/sorted.ts';
 import { never, timeOf } from '../../parts/intervals.ts';
 import { transitMargin } from '../../parts/limits.ts';
-import { countWhile } from '../../parts/sorted.ts';
 import { leaseOf, type Promises } from '../options.ts';
 import { byLock, earliestExpiry, type Hold, isGrant } from './holds.ts';
 

@@ -10,8 +10,8 @@ import { precedes } from '../../../../harness/core/history/precedes.ts';
 import type { History } from '../../../../harness/core/model/types.ts';
 import type { Anomaly } from '../../../../harness/core/model/verdict.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
+import { firstAfter } from '../../../lib/sorted.ts';
 import { endOf, indicesOf } from '../../parts/history.ts';
-import { firstAfter } from '../../parts/sorted.ts';
 import { byLock, type Hold, holderOf, identityOf, isGrant, mayHaveRenewed } from './holds.ts';
 
 export function silentRetakes(holds: readonly Hold[], { operations }: History): Anomaly[] {

@@ -1,10 +1,10 @@
 /** Situations in which an owner renews its lease, or asks whether it still has it. */
 
 import type { Operation } from '../../../../harness/core/model/types.ts';
+import { maxOf } from '../../../lib/sorted.ts';
 import { needsOperation } from '../../parts/definition.ts';
 import { isOk } from '../../parts/history.ts';
 import { transitMargin } from '../../parts/limits.ts';
-import { maxOf } from '../../parts/sorted.ts';
 import { expires } from '../options.ts';
 import { mustBeAnswered, mustBeConsidered, requestsForHeldLocks, visitAndChallenge } from './evidence.ts';
 import type { Locks, Use } from './scenario.ts';

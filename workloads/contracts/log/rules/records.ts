@@ -4,8 +4,8 @@ import { precedes } from '../../../../harness/core/history/precedes.ts';
 import { seconds } from '../../../../harness/core/model/define.ts';
 import { hookFault } from '../../../../harness/core/model/steps.ts';
 import type { History, Json, Nanos, Operation } from '../../../../harness/core/model/types.ts';
+import { countWhile, maxOf, runningMax } from '../../../lib/sorted.ts';
 import { endOf, injected, isOk, successesOf } from '../../parts/history.ts';
-import { countWhile, maxOf, runningMax } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 
 type Entry = { readonly offset: number; readonly value: Json };

@@ -7,8 +7,8 @@ import type { History, Json, Operation } from '../../../../harness/core/model/ty
 import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
 import { itemAt } from '../../../../harness/core/util/asserted.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
+import { countWhile, runningMax } from '../../../lib/sorted.ts';
 import { endOf, type Injected, injected, isOk } from '../../parts/history.ts';
-import { countWhile, runningMax } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import {
   appendsOf,

@@ -2,8 +2,8 @@
 import { hasErrorKind } from '../../../../harness/core/measure/outcomes.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { JsonObject } from '../../../../harness/core/model/types.ts';
+import { withBackgroundHooks } from '../../../search/background.ts';
 import { needsPromise } from '../../parts/definition.ts';
-import { withBackgroundHooks } from '../../parts/generated/background.ts';
 import { hasExited, isOk } from '../../parts/history.ts';
 import { survivesKill, survivesPowerLoss } from '../../parts/promises.ts';
 import { countTornWrites, maxPowerCuts, proveTornWrites, tearingNemesis } from '../../parts/restarts.ts';

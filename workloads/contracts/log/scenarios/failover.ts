@@ -1,8 +1,8 @@
 /** Faults of single replicas. The contract does not know which of them leads, so each has its turn. */
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
+import { alongside } from '../../../search/background.ts';
+import { type FaultChoice, isolating, onEach } from '../../../search/faults.ts';
 import { needsPromise } from '../../parts/definition.ts';
-import { alongside } from '../../parts/generated/background.ts';
-import { type FaultChoice, isolating, onEach } from '../../parts/generated/faults.ts';
 import { type Log, scenario } from './scenario.ts';
 
 /** Long enough for the election timeouts that tests usually configure. */

@@ -3,10 +3,10 @@ import { milliseconds, seconds } from '../../../../harness/core/model/define.ts'
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Json, JsonObject, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import { Refusal } from '../../../../harness/core/util/errors.ts';
+import { maxOf } from '../../../lib/sorted.ts';
 import { hasStatus } from '../../parts/completions.ts';
 import type { Call, Given, ScenarioDefinition } from '../../parts/definition.ts';
 import { isOk } from '../../parts/history.ts';
-import { maxOf } from '../../parts/sorted.ts';
 import { tryOut } from '../../parts/try-out.ts';
 import type { Promises } from '../options.ts';
 import { entriesOf, isExpired, offsetsOf, retentionOf } from '../rules/records.ts';

@@ -4,6 +4,7 @@ import { breaches } from '../../../../checkers/lib/breaches.ts';
 import type { History, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
+import { countWhile } from '../../../lib/sorted.ts';
 import { endOf, successesOf } from '../../parts/history.ts';
 import { countingLostKeys } from '../../parts/rows/losses.ts';
 import { lossesIn } from '../../parts/rows/lost-writes.ts';
@@ -18,7 +19,6 @@ import {
   writtenValues,
 } from '../../parts/rows/reads.ts';
 import { faultsOf, hooksOf, overlaps } from '../../parts/rows/timeline.ts';
-import { countWhile } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 
 export function dataCheckers(promises: Promises): Checker[] {

@@ -2,10 +2,10 @@
 import type { Interval } from '../../../../harness/core/measure/phases.ts';
 import type { History, Operation } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
+import { calledIn } from '../../../lib/timeline.ts';
 import { endOf, successesOf } from '../../parts/history.ts';
 import { limit } from '../../parts/limits.ts';
 import {
-  calledIn,
   faultsAndHooksOf,
   faultsOf,
   hooksOf,

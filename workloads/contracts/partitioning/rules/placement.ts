@@ -11,9 +11,10 @@ import {
   valid,
 } from '../../../../harness/core/model/verdict.ts';
 import { groupsOf } from '../../../../harness/core/util/groups.ts';
+import { calledIn } from '../../../lib/timeline.ts';
 import { successesOf } from '../../parts/history.ts';
 import { prefixOf } from '../../parts/rows/key-names.ts';
-import { calledIn, faultsAndHooksOf } from '../../parts/rows/timeline.ts';
+import { faultsAndHooksOf } from '../../parts/rows/timeline.ts';
 import type { Promises } from '../options.ts';
 import { ownersIn } from './data.ts';
 

@@ -2,9 +2,9 @@
 import { counted } from '../../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
 import type { Nanos } from '../../../../harness/core/model/types.ts';
+import { calledIn } from '../../../lib/timeline.ts';
 import { isOk } from '../../parts/history.ts';
 import { survivesKill } from '../../parts/promises.ts';
-import { calledIn } from '../../parts/rows/timeline.ts';
 import type { Promises } from '../options.ts';
 import { keysOn, needsTwoShards, scenario, twoOf } from './shards.ts';
 

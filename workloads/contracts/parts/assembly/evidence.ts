@@ -4,12 +4,13 @@ import { hasErrorKind } from '../../../../harness/core/measure/outcomes.ts';
 import type { Completion, History, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import { type Concern, concernsOf } from '../../../../harness/core/test/decide.ts';
 import { groupsOf } from '../../../../harness/core/util/groups.ts';
+import { calledIn } from '../../../lib/timeline.ts';
+import { describeFailedHook } from '../../old-runs/proof.ts';
 import { statusOf } from '../completions.ts';
 import type { Plan } from '../definition.ts';
-import { describeFailedHook } from '../generated/proof.ts';
 import { endOf, type Injected, isOk } from '../history.ts';
 import { callsOf, hasSucceeded } from '../hooks.ts';
-import { calledIn, faultsOf, hooksOf, overlaps } from '../rows/timeline.ts';
+import { faultsOf, hooksOf, overlaps } from '../rows/timeline.ts';
 
 /** Fewer requests were not what the scenario is about. */
 const minRequests = 3;

@@ -4,6 +4,7 @@ import { type StubExchange, wasServed } from '../../../../harness/core/measure/s
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
+import { countWhile } from '../../../lib/sorted.ts';
 import { statusOf } from '../completions.ts';
 import { type Dependency, requestsDuring, requestsTo } from '../dependency.ts';
 import { indicesOf, injected } from '../history.ts';
@@ -11,7 +12,6 @@ import { faultSpanOf, overlapsAny } from '../intervals.ts';
 import { keysOf, namesIn } from '../keys.ts';
 import { noiseOf } from '../limits.ts';
 import { remembered } from '../remembered.ts';
-import { countWhile } from '../sorted.ts';
 
 export interface GuardedCall extends Operation {
   readonly returnedAt: Nanos;

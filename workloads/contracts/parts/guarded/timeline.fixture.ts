@@ -2,8 +2,8 @@
 import { type Draft, fail, ok } from '../../../../checkers/lib/history.fixture.ts';
 import type { JsonObject, NodeEvent } from '../../../../harness/core/model/types.ts';
 import type { Random } from '../../../../harness/core/util/random.ts';
+import { countWhile } from '../../../lib/sorted.ts';
 import { createNames } from '../keys.ts';
-import { countWhile } from '../sorted.ts';
 import { delayOf, type Parts, request, stubFault } from './model.fixture.ts';
 
 /** A call that has arrived at the guard. */

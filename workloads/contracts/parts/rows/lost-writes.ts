@@ -6,11 +6,12 @@ import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { History, Operation } from '../../../../harness/core/model/types.ts';
 import { lastItem } from '../../../../harness/core/util/asserted.ts';
 import { groupBy, groupsOf } from '../../../../harness/core/util/groups.ts';
-import { compareReplicas } from '../generated/audit.ts';
+import { countWhile } from '../../../lib/sorted.ts';
+import { calledIn } from '../../../lib/timeline.ts';
+import { compareReplicas } from '../../../search/audit.ts';
 import { type Injected, isOk, successesOf } from '../history.ts';
-import { countWhile } from '../sorted.ts';
 import { lastFaultChange, type Read, readsOf } from './reads.ts';
-import { calledIn, faultsOf, isActive, overlaps } from './timeline.ts';
+import { faultsOf, isActive, overlaps } from './timeline.ts';
 
 export interface Loss {
   readonly write: Operation;

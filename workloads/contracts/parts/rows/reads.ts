@@ -5,9 +5,9 @@ import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import type { History, Json, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
+import { countWhile } from '../../../lib/sorted.ts';
 import { isOk, successesOf } from '../history.ts';
 import { limit } from '../limits.ts';
-import { countWhile } from '../sorted.ts';
 
 export interface Read extends Operation {
   /** The writes that were acknowledged before the read, and are certainly newer than its value. Earliest first. */

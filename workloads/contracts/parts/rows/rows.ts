@@ -5,11 +5,11 @@ import { milliseconds, seconds } from '../../../../harness/core/model/define.ts'
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { History, Invocation, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import { Refusal } from '../../../../harness/core/util/errors.ts';
+import { calledIn } from '../../../lib/timeline.ts';
 import type { Call, FunctionRule } from '../definition.ts';
 import { isOk } from '../history.ts';
 import { tryOut } from '../try-out.ts';
 import { createNewKeys, manyKeys } from './key-names.ts';
-import { calledIn } from './timeline.ts';
 
 export const rowOperations = {
   read: { isRead: true, returns: z.number().nullable().describe('the number that was written, or null') },

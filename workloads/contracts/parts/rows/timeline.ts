@@ -1,18 +1,10 @@
-/** Finds operations and faults by their time, also in a long history. */
+/** Finds faults by their time, also in a long history. */
 import { episodeAt, episodesOf } from '../../../../harness/core/measure/episodes.ts';
 import { type Interval, injectedFaults } from '../../../../harness/core/measure/phases.ts';
 import { hookFault } from '../../../../harness/core/model/steps.ts';
-import type { Fault, History, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
+import type { Fault, History, Nanos } from '../../../../harness/core/model/types.ts';
 import { asPlainFault, type Injected } from '../history.ts';
 import { remembered } from '../remembered.ts';
-import { countWhile } from '../sorted.ts';
-
-/** The operations that were called in the interval, but not at its end. They must be in the order of the history. */
-export const calledIn = (operations: readonly Operation[], { from, to }: Interval): Operation[] =>
-  operations.slice(
-    countWhile(operations, ({ calledAt }) => calledAt < from),
-    countWhile(operations, ({ calledAt }) => calledAt < to),
-  );
 
 /** The faults and the calls of hooks, earliest first. One that is not healed lasts for ever. */
 export const faultsAndHooksOf = (history: History): Injected[] =>
@@ -31,15 +23,6 @@ export const isCrash = ({ nemesis }: Fault): boolean => ['kill', 'power', 'torn-
 export const isActive = ({ from, until }: Injected, at: Nanos): boolean => from <= at && at < until;
 
 export const overlaps = (fault: Injected, { from, to }: Interval): boolean => fault.from < to && from < fault.until;
-
-/** The node that was last seen to lead. */
-export function leaderAt({ observations }: History, at: Nanos): NodeId | undefined {
-  for (let position = countWhile(observations, (sample) => sample.at <= at) - 1; position >= 0; position--) {
-    const sample = observations[position];
-    if (sample?.leads !== undefined) return sample.node;
-  }
-  return undefined;
-}
 
 const knownEpisodes = remembered(episodesOf);
 

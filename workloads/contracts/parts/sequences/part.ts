@@ -2,9 +2,9 @@
 import type { StubArrival } from '../../../../harness/core/measure/stub-traffic.ts';
 import { stubNotes } from '../../../../harness/core/model/stack/stub.ts';
 import type { Fault, History, Nanos, NodeEvent, Operation } from '../../../../harness/core/model/types.ts';
+import { countWhile } from '../../../lib/sorted.ts';
 import { namesIn } from '../keys.ts';
 import { remembered } from '../remembered.ts';
-import { countWhile } from '../sorted.ts';
 import { busy, isHostStall, stallReach } from '../time/busy-host.ts';
 
 export type Part = {

@@ -11,8 +11,8 @@ import { milliseconds, seconds } from '../../../../harness/core/model/define.ts'
 import { hostStallNote } from '../../../../harness/core/model/steps.ts';
 import type { History, Json, Nanos, NodeEvent } from '../../../../harness/core/model/types.ts';
 import { type Checker, unknown, type Verdict } from '../../../../harness/core/model/verdict.ts';
+import { countWhile, maxOf } from '../../../lib/sorted.ts';
 import { remembered } from '../remembered.ts';
-import { countWhile, maxOf } from '../sorted.ts';
 
 /** The note that records that a process has just resumed, after a pause in a generated sequence. Data: nanoseconds. */
 export const resumedNote = 'process-resumed';

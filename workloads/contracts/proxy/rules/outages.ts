@@ -5,12 +5,12 @@ import { wasServed } from '../../../../harness/core/measure/stub-traffic.ts';
 import type { Fault, History, Json, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
+import { ascending, countWhile } from '../../../lib/sorted.ts';
 import { countBefore, requestsTo } from '../../parts/dependency.ts';
 import { callsOf, type Forwarded, forwardedTo, shownBy } from '../../parts/forwarding.ts';
 import { endOf } from '../../parts/history.ts';
 import { calledIn, faultSpanOf, loneCalls, overlapsAny } from '../../parts/intervals.ts';
 import { limit } from '../../parts/limits.ts';
-import { ascending, countWhile } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 
 /** By chance, a backend with an equal share misses this many calls for each backend less than once in 100 million times. */

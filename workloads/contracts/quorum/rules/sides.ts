@@ -7,12 +7,13 @@ import { runsWith } from '../../../../harness/core/model/revision.ts';
 import type { Fault, History, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { groupsOf } from '../../../../harness/core/util/groups.ts';
+import { maxOf } from '../../../lib/sorted.ts';
+import { calledIn } from '../../../lib/timeline.ts';
 import type { Given } from '../../parts/definition.ts';
 import { endOf, type Injected, injected, isOk } from '../../parts/history.ts';
 import { limit, type Measurement, noiseOf, transitMargin } from '../../parts/limits.ts';
 import { lastFaultChange } from '../../parts/rows/reads.ts';
-import { calledIn, faultsOf, isActive, overlaps } from '../../parts/rows/timeline.ts';
-import { maxOf } from '../../parts/sorted.ts';
+import { faultsOf, isActive, overlaps } from '../../parts/rows/timeline.ts';
 import { type Promises, storageOf } from '../options.ts';
 
 export const isUpdate = ({ action }: Pick<Operation, 'action'>): boolean => ['write', 'delete', 'add'].includes(action);

@@ -4,13 +4,13 @@ import { milliseconds, seconds } from '../../../../harness/core/model/define.ts'
 import type { InjectedFault, StepControls } from '../../../../harness/core/model/steps.ts';
 import type { History, Invocation, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import { Refusal } from '../../../../harness/core/util/errors.ts';
+import { calledIn } from '../../../lib/timeline.ts';
+import { type RandomHook, withBackgroundHooks } from '../../../search/background.ts';
 import type { Call, Given, ScenarioDefinition } from '../../parts/definition.ts';
-import { type RandomHook, withBackgroundHooks } from '../../parts/generated/background.ts';
 import { errorOf, isOk } from '../../parts/history.ts';
 import { completeHook } from '../../parts/hooks.ts';
 import { recoveryTime } from '../../parts/restarts.ts';
 import { inBatches } from '../../parts/rows/rows.ts';
-import { calledIn } from '../../parts/rows/timeline.ts';
 import { tryOut } from '../../parts/try-out.ts';
 import { type Promises, storageOf } from '../options.ts';
 import { divergencesOf, repairRounds, repairTime } from '../rules/convergence.ts';

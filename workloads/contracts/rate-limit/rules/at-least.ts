@@ -3,7 +3,7 @@ import { formatCount, formatDuration } from '../../../../harness/core/measure/fo
 import type { Interval } from '../../../../harness/core/measure/phases.ts';
 import type { Nanos, NodeId } from '../../../../harness/core/model/types.ts';
 import type { Anomaly } from '../../../../harness/core/model/verdict.ts';
-import { lastWhile } from '../../parts/sorted.ts';
+import { lastWhile } from '../../../lib/sorted.ts';
 import type { Promises } from '../options.ts';
 import { boundsOf } from './bounds.ts';
 import { bestTime, type Counter, costBefore, costOf, type Request } from './counters.ts';

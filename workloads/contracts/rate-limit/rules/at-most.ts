@@ -2,7 +2,7 @@
 import { formatCount, formatDuration } from '../../../../harness/core/measure/format.ts';
 import type { Nanos } from '../../../../harness/core/model/types.ts';
 import type { Anomaly } from '../../../../harness/core/model/verdict.ts';
-import { lastWhile } from '../../parts/sorted.ts';
+import { lastWhile } from '../../../lib/sorted.ts';
 import type { Promises } from '../options.ts';
 import { boundsOf, describeLimit } from './bounds.ts';
 import { bestTime, type Counter, costBefore, costOf, type Request } from './counters.ts';

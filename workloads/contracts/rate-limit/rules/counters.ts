@@ -5,10 +5,10 @@ import { hasErrorKind } from '../../../../harness/core/measure/outcomes.ts';
 import type { Interval } from '../../../../harness/core/measure/phases.ts';
 import type { History, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
+import { countWhile, largestSoFar } from '../../../lib/sorted.ts';
 import type { Given } from '../../parts/definition.ts';
 import { endOf, injected, isOk } from '../../parts/history.ts';
 import { mayBeCanceled } from '../../parts/sequences/cancellation.ts';
-import { countWhile, largestSoFar } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 
 /** The limiter decided it at some time in this interval. */

@@ -5,11 +5,11 @@ import type { History, Nanos, Operation } from '../../../../harness/core/model/t
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { assert } from '../../../../harness/core/util/errors.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
+import { countWhile } from '../../../lib/sorted.ts';
 import { type Injected, isOk, successesOf } from '../../parts/history.ts';
 import { limit, type Measurement, noiseOf, transitMargin } from '../../parts/limits.ts';
 import { acknowledgedAt, describeRead, lastFaultChange } from '../../parts/rows/reads.ts';
 import { faultsAndHooksOf, isActive, isHook } from '../../parts/rows/timeline.ts';
-import { countWhile } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 
 /** TCP doubles its pause between retransmissions, so a connection may stay silent for as long again as it was cut. */

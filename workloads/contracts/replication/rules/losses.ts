@@ -4,6 +4,8 @@ import { counted, formatDuration } from '../../../../harness/core/measure/format
 import type { History, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import { abstained, type Checker, invalid, measured, unknown, valid } from '../../../../harness/core/model/verdict.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
+import { countWhile } from '../../../lib/sorted.ts';
+import { calledIn } from '../../../lib/timeline.ts';
 import { successesOf } from '../../parts/history.ts';
 import { limit, type Measurement, noiseOf } from '../../parts/limits.ts';
 import {
@@ -15,8 +17,7 @@ import {
   readsOf,
   writesByKey,
 } from '../../parts/rows/reads.ts';
-import { calledIn, faultsAndHooksOf, faultsOf, isActive, isHook, overlaps } from '../../parts/rows/timeline.ts';
-import { countWhile } from '../../parts/sorted.ts';
+import { faultsAndHooksOf, faultsOf, isActive, isHook, overlaps } from '../../parts/rows/timeline.ts';
 import type { Promises } from '../options.ts';
 import { backoffOf } from './catch-up.ts';
 import { faultsOfPrimaries, firstClaimsOf, primaryAt } from './primaries.ts';

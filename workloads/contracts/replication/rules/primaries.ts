@@ -2,10 +2,11 @@
 import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import type { History, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
+import { calledIn } from '../../../lib/timeline.ts';
 import type { Given } from '../../parts/definition.ts';
 import { endOfHold, type Injected, isOk, successesOf } from '../../parts/history.ts';
 import { limit, type Measurement, noiseOf } from '../../parts/limits.ts';
-import { calledIn, faultsOf, hooksOf, isActive, isCrash } from '../../parts/rows/timeline.ts';
+import { faultsOf, hooksOf, isActive, isCrash } from '../../parts/rows/timeline.ts';
 import type { Promises } from '../options.ts';
 
 /** The first claim of each primary, in order. A former primary that only keeps claiming does not take over again. */

@@ -7,10 +7,10 @@ import type { History, Nanos } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { itemAt } from '../../../../harness/core/util/asserted.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
+import { maxOf } from '../../../lib/sorted.ts';
 import { callsOf, usualTime, wasAnswered } from '../../parts/guarded/calls.ts';
 import { indicesOf } from '../../parts/history.ts';
 import { limit, type Measurement, transitMargin } from '../../parts/limits.ts';
-import { maxOf } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 import { type Attempt, askedWait, attemptsOf, honoredWait, isPrompt, type Retry, retriesOf } from './attempts.ts';
 

@@ -3,9 +3,9 @@ import type { Interval } from '../../../../harness/core/measure/phases.ts';
 import type { History, JsonObject, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
 import { memoized } from '../../../../harness/core/util/memoized.ts';
+import { countWhile, runningMax } from '../../../lib/sorted.ts';
 import { endOf, type Injected, injected, isOk, successesOf } from '../../parts/history.ts';
 import { callsOf } from '../../parts/hooks.ts';
-import { countWhile, runningMax } from '../../parts/sorted.ts';
 import type { Transfer } from '../options.ts';
 
 export const accounts = Array.from({ length: 40 }, (_, number) => `a${number}`);

@@ -5,9 +5,9 @@ import { injectedFaults } from '../../../../harness/core/measure/phases.ts';
 import type { History, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
 import { memoized } from '../../../../harness/core/util/memoized.ts';
+import { countWhile, maxOf, runningMax } from '../../../lib/sorted.ts';
 import { isOk, successesOf } from '../../parts/history.ts';
 import { isOutage, waitsOf } from '../../parts/pipeline.ts';
-import { countWhile, maxOf, runningMax } from '../../parts/sorted.ts';
 import type { Promises } from '../options.ts';
 
 type Row = { readonly key?: string; readonly start: number; readonly sum: number };

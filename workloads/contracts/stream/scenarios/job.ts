@@ -4,12 +4,12 @@ import { milliseconds, seconds } from '../../../../harness/core/model/define.ts'
 import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import { assert } from '../../../../harness/core/util/errors.ts';
+import { maxOf } from '../../../lib/sorted.ts';
 import type { Given } from '../../parts/definition.ts';
 import { isOk } from '../../parts/history.ts';
 import { noiseOf } from '../../parts/limits.ts';
 import { requireRunning } from '../../parts/pipeline.ts';
 import { recoveryTime } from '../../parts/restarts.ts';
-import { maxOf } from '../../parts/sorted.ts';
 import { nodesNamed } from '../../parts/validation.ts';
 import type { Promises } from '../options.ts';
 import { eventsOf, geometryOf, isShort, mayLose, rowsOf, waitsForResults, windowsOf } from '../rules/windows.ts';

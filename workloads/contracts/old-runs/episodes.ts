@@ -3,25 +3,25 @@
  * replicas and a check, so that the run stops at its first violation that is not a known failure.
  */
 
-import { type EpisodeStart, episodeNote, nextEpisodeNote } from '../../../../harness/core/measure/episodes.ts';
-import { counted } from '../../../../harness/core/measure/format.ts';
-import { seconds } from '../../../../harness/core/model/define.ts';
-import { type StepControls, untestedNote } from '../../../../harness/core/model/steps.ts';
-import type { Nanos } from '../../../../harness/core/model/types.ts';
-import type { Random } from '../../../../harness/core/util/random.ts';
-import { createAuditor } from './audit.ts';
-import { alongside, atRandom } from './background.ts';
-import { turnsOn } from './draws.ts';
-import { createEarlyCheck } from './early-check.ts';
+import { type EpisodeStart, episodeNote, nextEpisodeNote } from '../../../harness/core/measure/episodes.ts';
+import { counted } from '../../../harness/core/measure/format.ts';
+import { seconds } from '../../../harness/core/model/define.ts';
+import { type StepControls, untestedNote } from '../../../harness/core/model/steps.ts';
+import type { Nanos } from '../../../harness/core/model/types.ts';
+import type { Random } from '../../../harness/core/util/random.ts';
+import { createAuditor } from '../../search/audit.ts';
+import { alongside, atRandom } from '../../search/background.ts';
+import { turnsOn } from '../../search/draws.ts';
+import { createEarlyCheck } from '../../search/early-check.ts';
+import { type Generation, hasEpisodes } from '../../search/generation.ts';
+import { burst, clientsAt } from '../../search/load.ts';
+import { crashSites } from '../../search/moves/crash-sites.ts';
+import { delayedMessages } from './delayed-messages.ts';
 import { episodeOf, type RoundKind } from './episode.ts';
-import { type Generation, hasEpisodes } from './generation.ts';
-import { burst, clientsAt } from './load.ts';
+import { longOutages } from './long-outages.ts';
+import { overlappingOutages } from './overlapping-outages.ts';
 import { hookGaps, proofOf, roundCountsOf, roundsText } from './proof.ts';
-import { crashSites } from './rounds/crash-sites.ts';
-import { delayedMessages } from './rounds/delayed-messages.ts';
-import { longOutages } from './rounds/long-outages.ts';
-import { overlappingOutages } from './rounds/overlapping-outages.ts';
-import { singleFaults } from './rounds/single-faults.ts';
+import { singleFaults } from './single-faults.ts';
 import { generateWithoutEpisodes } from './without-episodes.ts';
 
 const episodeLength = { usual: seconds(20), least: seconds(8), longest: seconds(80) };

@@ -1,10 +1,11 @@
 /** Reads the same data at every replica. A replica that differs from the others may not be asked again for a long time. */
-import { counted } from '../../../../harness/core/measure/format.ts';
-import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
-import type { StepControls } from '../../../../harness/core/model/steps.ts';
-import type { Invocation, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
-import { isOk } from '../history.ts';
-import { countWhile } from '../sorted.ts';
+
+import { counted } from '../../harness/core/measure/format.ts';
+import { isOk } from '../../harness/core/measure/outcomes.ts';
+import { milliseconds, seconds } from '../../harness/core/model/define.ts';
+import type { StepControls } from '../../harness/core/model/steps.ts';
+import type { Invocation, Nanos, NodeId, Operation } from '../../harness/core/model/types.ts';
+import { countWhile } from '../lib/sorted.ts';
 import { catchUpPatience, type Replicas } from './generation.ts';
 
 export interface Auditor {

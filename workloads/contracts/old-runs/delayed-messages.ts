@@ -2,12 +2,12 @@
  * A node, mostly the leader, is left behind with messages in flight, and the others go on. It then gets those messages in slices, one
  * link ahead of another, and is asked for the newest write before each.
  */
-import type { InjectedFault, StepControls } from '../../../../../harness/core/model/steps.ts';
-import type { Nanos, NodeId } from '../../../../../harness/core/model/types.ts';
-import { alongside } from '../background.ts';
-import { timeUpTo } from '../draws.ts';
-import type { Episode, RoundKind } from '../episode.ts';
-import { awaitMajority, type Replicas } from '../generation.ts';
+import type { InjectedFault, StepControls } from '../../../harness/core/model/steps.ts';
+import type { Nanos, NodeId } from '../../../harness/core/model/types.ts';
+import { alongside } from '../../search/background.ts';
+import { timeUpTo } from '../../search/draws.ts';
+import { awaitMajority, type Replicas } from '../../search/generation.ts';
+import type { Episode, RoundKind } from './episode.ts';
 
 const shares = { leader: 0.9, paused: 0.85, episodesWithSlowLinks: 0.85 };
 const wantedRounds = 12;

@@ -1,13 +1,13 @@
 /** Replays a run of 0.10.0, which chose its faults once, and injected one at a time. */
-import { injectedFaults } from '../../../../harness/core/measure/phases.ts';
-import type { StepControls } from '../../../../harness/core/model/steps.ts';
-import { type Activity, alongside, atRandom } from './background.ts';
-import { turnsOn } from './draws.ts';
-import type { FaultChoice } from './faults.ts';
-import type { Generation } from './generation.ts';
-import { burst, clientsAt } from './load.ts';
+import { injectedFaults } from '../../../harness/core/measure/phases.ts';
+import type { StepControls } from '../../../harness/core/model/steps.ts';
+import { type Activity, alongside, atRandom } from '../../search/background.ts';
+import { turnsOn } from '../../search/draws.ts';
+import type { FaultChoice } from '../../search/faults.ts';
+import type { Generation } from '../../search/generation.ts';
+import { burst, clientsAt } from '../../search/load.ts';
 import { proofOf } from './proof.ts';
-import { chooseFaults, drawStyle, playRound } from './rounds/single-faults.ts';
+import { chooseFaults, drawStyle, playRound } from './single-faults.ts';
 
 export async function generateWithoutEpisodes(controls: StepControls, generation: Generation): Promise<string> {
   const { random, duration, now, sleep } = controls;

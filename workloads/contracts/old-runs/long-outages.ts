@@ -1,8 +1,8 @@
 /** A service that the others depend on stays down until their periodic work comes due, and their attempts to connect run out. */
-import { formatDuration } from '../../../../../harness/core/measure/format.ts';
-import { seconds } from '../../../../../harness/core/model/define.ts';
-import type { Episode, RoundKind } from '../episode.ts';
-import type { Generation } from '../generation.ts';
+import { formatDuration } from '../../../harness/core/measure/format.ts';
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { Generation } from '../../search/generation.ts';
+import type { Episode, RoundKind } from './episode.ts';
 
 const lengthsInSeconds = [12, 20] as const;
 /** The load or the silence before the outage. */

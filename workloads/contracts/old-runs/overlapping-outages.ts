@@ -3,14 +3,14 @@
  * the leader at the same instant, and returns one by one.
  */
 
-import { runsWith } from '../../../../../harness/core/model/revision.ts';
-import type { InjectedFault, StepControls } from '../../../../../harness/core/model/steps.ts';
-import type { Nanos, NodeId } from '../../../../../harness/core/model/types.ts';
-import { alongside } from '../background.ts';
-import { someOf, timeUpTo } from '../draws.ts';
-import type { Episode, RoundKind } from '../episode.ts';
-import { aimedAt, canInject } from '../faults.ts';
-import { awaitMajority, type Replicas } from '../generation.ts';
+import { runsWith } from '../../../harness/core/model/revision.ts';
+import type { InjectedFault, StepControls } from '../../../harness/core/model/steps.ts';
+import type { Nanos, NodeId } from '../../../harness/core/model/types.ts';
+import { alongside } from '../../search/background.ts';
+import { someOf, timeUpTo } from '../../search/draws.ts';
+import { aimedAt, canInject } from '../../search/faults.ts';
+import { awaitMajority, type Replicas } from '../../search/generation.ts';
+import type { Episode, RoundKind } from './episode.ts';
 
 const shares = {
   /** A restart clears what is wrong in memory. */

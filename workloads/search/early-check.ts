@@ -2,11 +2,11 @@
  * Looks for a violation between two episodes, so that a long run can stop there. Checking the whole history each time would take
  * quadratic time. So the rules mostly see only its end, and what they find there is confirmed on the whole.
  */
-import type { StepControls } from '../../../../harness/core/model/steps.ts';
-import type { History, Nanos } from '../../../../harness/core/model/types.ts';
-import type { Checker } from '../../../../harness/core/model/verdict.ts';
-import { newAnomaliesIn } from '../../../../harness/core/test/known.ts';
-import { countWhile } from '../sorted.ts';
+import type { StepControls } from '../../harness/core/model/steps.ts';
+import type { History, Nanos } from '../../harness/core/model/types.ts';
+import type { Checker } from '../../harness/core/model/verdict.ts';
+import { newAnomaliesIn } from '../../harness/core/test/known.ts';
+import { countWhile } from '../lib/sorted.ts';
 
 /** The whole history is checked whenever it has grown by this factor. */
 const growth = 2;

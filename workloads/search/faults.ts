@@ -1,8 +1,8 @@
 /** The faults that a generated history draws from. */
-import type { Capability } from '../../../../harness/core/faults/cluster.ts';
-import type { InjectedFault, StepControls } from '../../../../harness/core/model/steps.ts';
-import type { JsonObject, NodeId } from '../../../../harness/core/model/types.ts';
-import type { Survives } from '../promises.ts';
+import type { Capability } from '../../harness/core/faults/cluster.ts';
+import type { InjectedFault, StepControls } from '../../harness/core/model/steps.ts';
+import type { JsonObject, NodeId } from '../../harness/core/model/types.ts';
+import type { Survives } from '../contracts/parts/promises.ts';
 
 /** One fault on one role, such as killing the broker. */
 export interface FaultChoice {

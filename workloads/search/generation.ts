@@ -1,8 +1,8 @@
 /** What a contract tells the generator of long histories. */
-import { seconds } from '../../../../harness/core/model/define.ts';
-import { runsWith } from '../../../../harness/core/model/revision.ts';
-import type { StepControls } from '../../../../harness/core/model/steps.ts';
-import type { Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
+import { seconds } from '../../harness/core/model/define.ts';
+import { runsWith } from '../../harness/core/model/revision.ts';
+import type { StepControls } from '../../harness/core/model/steps.ts';
+import type { Nanos, NodeId, Operation } from '../../harness/core/model/types.ts';
 import type { RandomHook } from './background.ts';
 import type { FaultChoice } from './faults.ts';
 

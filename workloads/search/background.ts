@@ -1,7 +1,7 @@
 /** Work that goes on beside the steps: clients, and hooks at random times. */
-import { milliseconds } from '../../../../harness/core/model/define.ts';
-import type { StepControls } from '../../../../harness/core/model/steps.ts';
-import type { Nanos } from '../../../../harness/core/model/types.ts';
+import { milliseconds } from '../../harness/core/model/define.ts';
+import type { StepControls } from '../../harness/core/model/steps.ts';
+import type { Nanos } from '../../harness/core/model/types.ts';
 
 /** Something to repeat. */
 export interface Activity {

@@ -1,6 +1,6 @@
 /** The random choices that all generated histories make. */
-import type { Nanos } from '../../../../harness/core/model/types.ts';
-import type { Random } from '../../../../harness/core/util/random.ts';
+import type { Nanos } from '../../harness/core/model/types.ts';
+import type { Random } from '../../harness/core/util/random.ts';
 
 /** The chance that one kind of fault, one hook or one feature is turned on. */
 const keptShare = 0.75;

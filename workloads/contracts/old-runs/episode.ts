@@ -1,15 +1,15 @@
 /** An episode plays rounds of one kind, with its own choice of faults and hooks. */
 
-import { roundNote } from '../../../../harness/core/measure/episodes.ts';
-import { milliseconds } from '../../../../harness/core/model/define.ts';
-import type { StepControls } from '../../../../harness/core/model/steps.ts';
-import type { Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
-import type { Random } from '../../../../harness/core/util/random.ts';
-import { leaderAt } from '../rows/timeline.ts';
-import { alongside, atRandom } from './background.ts';
-import { turnsOn } from './draws.ts';
-import type { Generation } from './generation.ts';
-import { clientsAt } from './load.ts';
+import { roundNote } from '../../../harness/core/measure/episodes.ts';
+import { milliseconds } from '../../../harness/core/model/define.ts';
+import type { StepControls } from '../../../harness/core/model/steps.ts';
+import type { Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
+import type { Random } from '../../../harness/core/util/random.ts';
+import { leaderAt } from '../../lib/timeline.ts';
+import { alongside, atRandom } from '../../search/background.ts';
+import { turnsOn } from '../../search/draws.ts';
+import type { Generation } from '../../search/generation.ts';
+import { clientsAt } from '../../search/load.ts';
 
 /** One way to bring faults about. It lives as long as the run, so it can remember what it has tried. */
 export interface RoundKind {

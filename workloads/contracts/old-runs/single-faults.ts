@@ -1,14 +1,14 @@
 /** One of the contract's faults at a time: load, the fault, its heal, and a look at the result. */
-import { milliseconds } from '../../../../../harness/core/model/define.ts';
-import type { StepControls } from '../../../../../harness/core/model/steps.ts';
-import type { Nanos } from '../../../../../harness/core/model/types.ts';
-import { groupsOf } from '../../../../../harness/core/util/groups.ts';
-import type { Random } from '../../../../../harness/core/util/random.ts';
-import { isHook } from '../../rows/timeline.ts';
-import { someOf, turnsOn } from '../draws.ts';
-import type { Episode, RoundKind } from '../episode.ts';
-import type { FaultChoice } from '../faults.ts';
-import type { Generation } from '../generation.ts';
+import { milliseconds } from '../../../harness/core/model/define.ts';
+import type { StepControls } from '../../../harness/core/model/steps.ts';
+import type { Nanos } from '../../../harness/core/model/types.ts';
+import { groupsOf } from '../../../harness/core/util/groups.ts';
+import type { Random } from '../../../harness/core/util/random.ts';
+import { someOf, turnsOn } from '../../search/draws.ts';
+import type { FaultChoice } from '../../search/faults.ts';
+import type { Generation } from '../../search/generation.ts';
+import { isHook } from '../parts/rows/timeline.ts';
+import type { Episode, RoundKind } from './episode.ts';
 
 /** A fault lasts this many times `reactsWithin`. */
 const faultLengths = [0.1, 0.5, 1.5, 2.5];

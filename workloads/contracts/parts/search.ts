@@ -1,6 +1,6 @@
 /** The pattern of generated histories. A script finds the bug that its author had in mind, and this looks for the others. */
-import { seconds } from '../../../../harness/core/model/define.ts';
-import type { PatternDefinition, ScenarioDefinition } from '../definition.ts';
+import { seconds } from '../../../harness/core/model/define.ts';
+import type { PatternDefinition, ScenarioDefinition } from './definition.ts';
 
 const defaultDuration = seconds(50);
 

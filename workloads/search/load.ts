@@ -1,8 +1,8 @@
 /** The clients of a generated history. */
-import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
-import type { StepControls } from '../../../../harness/core/model/steps.ts';
-import type { Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
-import { isOk } from '../history.ts';
+import { isOk } from '../../harness/core/measure/outcomes.ts';
+import { milliseconds, seconds } from '../../harness/core/model/define.ts';
+import type { StepControls } from '../../harness/core/model/steps.ts';
+import type { Nanos, NodeId, Operation } from '../../harness/core/model/types.ts';
 import type { Activity } from './background.ts';
 import { defaultClients, type Generation, hasEpisodes } from './generation.ts';
 

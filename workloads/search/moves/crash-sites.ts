@@ -3,19 +3,19 @@
  * Each round also watches the node, and so finds the sites for the next ones.
  */
 
-import type { CrashSite, SiteWatch } from '../../../../../harness/core/faults/crash-sites.ts';
-import { episodesOf } from '../../../../../harness/core/measure/episodes.ts';
-import { counted, formatCount } from '../../../../../harness/core/measure/format.ts';
-import type { Interval } from '../../../../../harness/core/measure/phases.ts';
-import { milliseconds, seconds } from '../../../../../harness/core/model/define.ts';
-import type { InjectedFault, StepControls } from '../../../../../harness/core/model/steps.ts';
-import type { JsonObject, NodeId } from '../../../../../harness/core/model/types.ts';
-import { assert } from '../../../../../harness/core/util/errors.ts';
-import { isOk } from '../../history.ts';
-import { calledIn } from '../../rows/timeline.ts';
+import type { CrashSite, SiteWatch } from '../../../harness/core/faults/crash-sites.ts';
+import { episodesOf } from '../../../harness/core/measure/episodes.ts';
+import { counted, formatCount } from '../../../harness/core/measure/format.ts';
+import { isOk } from '../../../harness/core/measure/outcomes.ts';
+import type { Interval } from '../../../harness/core/measure/phases.ts';
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { InjectedFault, StepControls } from '../../../harness/core/model/steps.ts';
+import type { JsonObject, NodeId } from '../../../harness/core/model/types.ts';
+import { assert } from '../../../harness/core/util/errors.ts';
+import type { Episode, RoundKind } from '../../contracts/old-runs/episode.ts';
+import { calledIn } from '../../lib/timeline.ts';
 import { alongside } from '../background.ts';
 import { timeUpTo } from '../draws.ts';
-import type { Episode, RoundKind } from '../episode.ts';
 import { canInject } from '../faults.ts';
 import { type Crashes, catchUpPatience, type Generation } from '../generation.ts';
 import { clientsAt } from '../load.ts';
