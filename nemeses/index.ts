@@ -27,6 +27,7 @@ import { partitions } from './network/partitions.ts';
 import { redeliver } from './network/redeliver.ts';
 import { reset } from './network/reset.ts';
 import { services } from './network/services.ts';
+import { stall } from './network/stall.ts';
 import { operator } from './operator.ts';
 
 export const nemeses = {
@@ -70,4 +71,5 @@ export const nemeses = {
   services,
   churn,
   'slow-takeover': slowTakeover,
+  stall,
 } as const;

@@ -1,5 +1,5 @@
 /** Combines the evidence of several faults. All must have taken effect, except those that had nothing to do. */
-import type { Evidence } from '../model/types.ts';
+import type { Evidence, NodeId } from '../model/types.ts';
 
 export function allOf(parts: readonly Evidence[], separator: string): Evidence {
   const how = parts.length === 0 ? 'no nodes selected' : parts.map((part) => part.how).join(separator);
@@ -11,3 +11,9 @@ export function allOf(parts: readonly Evidence[], separator: string): Evidence {
 
 /** Starts the evidence of a fault with several steps that never got to its last. */
 export const notStaged = 'not staged: ';
+
+/** The evidence of a `stall`. Without a connection it has nothing to do. */
+export const stalledConnections = (nodes: readonly NodeId[], count: number): Evidence =>
+  count === 0
+    ? { took: false, nothingToDo: true, how: `${nodes.join(' ')} had no TCP connection to another node` }
+    : { took: true, how: `the packets to ${nodes.join(' ')} are held on ${count} connections` };

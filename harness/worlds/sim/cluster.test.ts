@@ -18,6 +18,7 @@ describe('the cluster', () => {
       'membership',
       'memory',
       'segment-reset',
+      'stall',
       'upgrade',
     ]);
     const withoutControl = create({

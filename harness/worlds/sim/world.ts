@@ -1,5 +1,6 @@
 /** The simulator: a deterministic world with one thread, virtual time, and all randomness drawn from one seed. */
 
+import { type ActivitySource, activitiesOf, type NodeActivity, subscribe } from '../../core/faults/activity.ts';
 import type { Violation } from '../../core/model/target.ts';
 import { invariantNote, type Json, type NodeId } from '../../core/model/types.ts';
 import type { World, WorldOptions } from '../../core/model/world.ts';
@@ -8,6 +9,7 @@ import { createForkingRandom, type Random } from '../../core/util/random.ts';
 import { createClock } from './clock.ts';
 import { createCluster } from './cluster.ts';
 import { createDisk } from './disk/disk.ts';
+import { fileActivities } from './disk/file-activities.ts';
 import type { Observers } from './dispatcher.ts';
 import { createEventLoop } from './event-loop.ts';
 import { createFingerprint, eventCode, type Fingerprint } from './fingerprint.ts';
@@ -62,7 +64,7 @@ export function createSimWorld(options: WorldOptions & SimOptions): SimWorld {
   const crashes: Crash[] = [];
   const marks: string[] = [];
   const shared: SharedParts = { nodes, scheduler, fingerprint, random, hosts, seal };
-  const { network, redelivery, send } = createMessaging(options, shared, hostsByIndex);
+  const { network, redelivery, send, arrivals } = createMessaging(options, shared, hostsByIndex);
   const observersOf = createInvariantChecks(options, shared);
 
   const clocks = random.split('clock');
@@ -108,9 +110,24 @@ export function createSimWorld(options: WorldOptions & SimOptions): SimWorld {
     action();
   };
   const connection = createConnections({ ...shared, network, idleCounts, acted });
+  const cluster = createCluster({
+    ...shared,
+    target,
+    variant,
+    roles,
+    network,
+    redelivery,
+    idleCounts,
+    connection,
+    acted,
+  });
+  const activities = activitiesOf(
+    { file: fileActivities(hostsByIndex), message: arrivals },
+    (action) => void cluster.sleep(0).then(action),
+  );
   return {
     kind: 'sim',
-    cluster: createCluster({ ...shared, target, variant, roles, network, redelivery, idleCounts, connection, acted }),
+    cluster: { ...cluster, activities },
     crashes,
     now: () => scheduler.now,
     at: (time, action) => scheduler.at(Math.ceil(time), perform, action),
@@ -131,6 +148,7 @@ export function createSimWorld(options: WorldOptions & SimOptions): SimWorld {
 function createMessaging(options: WorldOptions & SimOptions, shared: SharedParts, hostsByIndex: readonly Host[]) {
   const { recorder, messages } = options;
   const { nodes, scheduler, fingerprint, random, hosts, seal } = shared;
+  const listeners = new Set<(activity: NodeActivity) => void>();
   let packets = 0;
 
   const describe = ({ id, from, to, body, sentAt }: Packet) => ({
@@ -155,6 +173,8 @@ function createMessaging(options: WorldOptions & SimOptions, shared: SharedParts
     fingerprint.fold(eventCode.deliver, scheduler.now, packet.from, packet.to, packet.checksum);
     if (messages) recorder.message({ ...describe(packet), receivedAt: scheduler.now });
     host.dispatch(receive, packet);
+    if (listeners.size === 0 || packet.from === packet.to) return;
+    for (const report of listeners) report({ kind: 'message', node: host.id, from: nodes[packet.from] as NodeId });
   };
   const networkOptions = { ...networkDefaults, ...options.network };
   const network = createNetwork(nodes.length, scheduler, random.split('network'), networkOptions, { arrive, lose });
@@ -170,7 +190,8 @@ function createMessaging(options: WorldOptions & SimOptions, shared: SharedParts
     network.send(packet);
     redelivery.see(packet);
   };
-  return { network, redelivery, send };
+  const arrivals: ActivitySource = (report) => subscribe(listeners, report);
+  return { network, redelivery, send, arrivals };
 }
 
 /** Checks the target's invariants and the scenario's rules after each handler, and records violations. */

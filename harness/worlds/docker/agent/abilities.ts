@@ -46,6 +46,7 @@ export async function probeAbilities(): Promise<Abilities> {
     ),
     'crash-point': describedAs(syncs, 'ptrace holds the node at a file operation for a kill or a power cut'),
     redelivery: { reason: impossible.redelivery },
+    stall: { reason: 'simulator only' },
     'segment-reset': { reason: impossible['segment-reset'] },
     files: { means: 'prlimit on each process of the container' },
   };

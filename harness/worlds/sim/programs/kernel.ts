@@ -35,6 +35,8 @@ export interface Kernel {
   readonly fingerprint: Fingerprint;
   readonly journal: Journal;
   readonly random: Random;
+  /** Each is told of every line that a machine prints. */
+  readonly lineListeners: Set<(node: NodeId, text: string) => void>;
   /** Reseeds all random streams. */
   fork(salt: number): void;
   /** Adds a machine, without starting its program. */
@@ -56,6 +58,7 @@ export function createKernel(options: KernelOptions, maxHosts: number): Kernel {
     fingerprint,
     journal: createJournal(scheduler, fingerprint, options.onEvent),
     random,
+    lineListeners: new Set(),
     fork,
     addHost({ id, program, observer, aliases = [], hasExactClock = false }) {
       const clockOptions = hasExactClock ? { offset: 0, driftPpm: 0 } : { ...clockDefaults, ...options.clock };

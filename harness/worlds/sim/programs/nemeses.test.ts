@@ -21,7 +21,7 @@ async function runWith(nemesis: string, options: JsonObject) {
 }
 
 const supported =
-  'partition clog slow loss duplicate reorder bandwidth reset kill stop pause power clock drift disk-full';
+  'partition stall clog slow loss duplicate reorder bandwidth reset kill stop pause power clock drift disk-full';
 
 it.each(supported.split(' '))('%s takes effect and is healed', async (nemesis) => {
   const { fault, doubts } = await runWith(nemesis, { target: 'api' });

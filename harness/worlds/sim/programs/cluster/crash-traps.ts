@@ -1,5 +1,6 @@
 /** Crashes programs at a file operation. As on containers, the call is stopped, and an ordinary kill or power cut follows. */
 import { basename } from 'node:path';
+import { type ActivitySource, subscribe } from '../../../../core/faults/activity.ts';
 import type { Cluster, CrashPoint, Trap } from '../../../../core/faults/cluster.ts';
 import { countsFor, type DataCall } from '../../../../core/faults/crash-point.ts';
 import { createSiteNamer, type ReachedSite, SiteCounter } from '../../../../core/faults/crash-sites.ts';
@@ -22,8 +23,9 @@ export function crashTraps(
   services: readonly Service[],
   clients: Clients,
   inject: Cluster['inject'],
-): Required<Pick<Cluster, 'trap' | 'watchSites'>> {
+): Required<Pick<Cluster, 'trap' | 'watchSites'>> & { readonly files: ActivitySource } {
   const listeners = new Set<Listener>();
+  const helpers = services.filter(({ isHelper }) => isHelper).map(({ id }) => id);
   for (const service of services) reportCalls(service, listeners);
 
   async function trap(nodes: readonly NodeId[], point: CrashPoint): Promise<Trap> {
@@ -66,6 +68,12 @@ export function crashTraps(
 
   return {
     trap,
+    files: (report) =>
+      subscribe(listeners, ({ id }, { site }) => {
+        if (site !== undefined && !helpers.includes(id))
+          report({ kind: 'file', node: id, call: site.call, site: site.name });
+        return undefined;
+      }),
     async watchSites(nodes) {
       const seen = new SiteCounter();
       const listener: Listener = ({ id }, { site }) => {

@@ -1,4 +1,5 @@
 /** Faults of the network between programs. Clients and helpers are affected only by resets, or if a fault names them. */
+import { stalledConnections } from '../../../../core/faults/evidence.ts';
 import type { Disturbance, FaultOf, FaultTable } from '../../../../core/faults/faults.ts';
 import { formatCount, percent } from '../../../../core/measure/format.ts';
 import type { NodeId } from '../../../../core/model/types.ts';
@@ -6,6 +7,7 @@ import type { Injector } from '../../injector.ts';
 import { networkFaults } from '../../network/network-faults.ts';
 import type { ProgramHost } from '../host.ts';
 import type { Kernel } from '../kernel.ts';
+import type { Socket } from '../network/socket.ts';
 
 export function tcpFaults(injector: Injector<ProgramHost>, kernel: Kernel, allNodes: readonly NodeId[]): FaultTable {
   const { hostsOf, activate } = injector;
@@ -16,6 +18,8 @@ export function tcpFaults(injector: Injector<ProgramHost>, kernel: Kernel, allNo
     slow({ ...fault, peers } as FaultOf<'slow'>);
   const isPeer = (host: ProgramHost, other: ProgramHost, peers: readonly NodeId[] | undefined): boolean =>
     other !== host && (peers?.includes(other.id) ?? true);
+  const socketsBetween = (nodes: readonly NodeId[], peers: readonly NodeId[] | undefined): Socket[] =>
+    hostsOf(nodes).flatMap((host) => host.sockets().filter(({ peer }) => isPeer(host, peer.host, peers)));
 
   return {
     cut,
@@ -29,15 +33,25 @@ export function tcpFaults(injector: Injector<ProgramHost>, kernel: Kernel, allNo
       activate(
         `reset ${nodes} ${peers}`,
         () => {
-          const sockets = hostsOf(nodes).flatMap((host) =>
-            host.sockets().filter(({ peer }) => isPeer(host, peer.host, peers)),
-          );
+          const sockets = socketsBetween(nodes, peers);
           for (const socket of sockets) socket.abort();
           const how = `${nodes.join(' ')}: ${formatCount(sockets.length)} connections were reset`;
           return { took: true, how, ...(peers === undefined ? {} : { affected: sockets.length }) };
         },
         () => ({ took: true, how: 'nothing to heal: new connections are unaffected' }),
       ),
+    stall({ nodes }) {
+      let release = (): number => 0;
+      return activate(
+        `stall ${nodes}`,
+        () => {
+          const sockets = socketsBetween(nodes, allNodes);
+          release = internet.stall(sockets.map(({ peer }) => peer.sender));
+          return stalledConnections(nodes, sockets.length);
+        },
+        () => ({ took: true, how: `${formatCount(release())} held packets were delivered` }),
+      );
+    },
     'segment-reset'({ nodes, peers, share }) {
       let [seen, affected] = [0, 0];
       const isOn = (one: ProgramHost, other: ProgramHost): boolean =>

@@ -1,15 +1,19 @@
 /** Names, addresses and routing between simulated machines, on top of the simulator's network and its faults. */
 import type { LinkTraffic } from '../../../../core/faults/cluster.ts';
+import type { NodeId } from '../../../../core/model/types.ts';
 import { assert } from '../../../../core/util/errors.ts';
 import type { Random } from '../../../../core/util/random.ts';
 import { createNetwork, type Envelope, type SimNetwork } from '../../network/network.ts';
 import type { NetworkOptions } from '../../options.ts';
 import type { Scheduler } from '../../scheduler.ts';
 import type { ProgramHost } from '../host.ts';
+import type { Sender } from './sender.ts';
 import type { Socket } from './socket.ts';
 
 /** A TCP segment or a UDP datagram. */
 export interface IpPacket extends Envelope {
+  /** The direction of a TCP connection to which it belongs. */
+  readonly sender?: Sender;
   arrive(): void;
   lose(): void;
 }
@@ -31,6 +35,11 @@ interface Traffic {
   isCaller: boolean;
 }
 
+interface Stall {
+  readonly senders: ReadonlySet<Sender | undefined>;
+  readonly held: IpPacket[];
+}
+
 export class Internet {
   readonly hosts: ProgramHost[] = [];
   readonly network: SimNetwork<IpPacket>;
@@ -43,6 +52,9 @@ export class Internet {
   onUnknownName: ((host: ProgramHost, name: string) => void) | undefined;
   /** Each is asked about every data segment that arrives. If one returns true, the connection is reset. */
   readonly resetters = new Set<(from: ProgramHost, to: ProgramHost) => boolean>();
+  /** Each is told whenever data reaches a socket. */
+  readonly dataListeners = new Set<(from: NodeId, to: NodeId) => void>();
+  private readonly stalls = new Set<Stall>();
   private readonly maxHosts: number;
   private readonly byAddress = new Map<string, ProgramHost>();
   private readonly names = new Map<string, string[]>([['localhost', [loopback]]]);
@@ -56,7 +68,7 @@ export class Internet {
     this.random = random.split('segments');
     this.traffic = Array.from({ length: maxHosts ** 2 }, () => ({ packets: 0, tcpPackets: 0, isCaller: false }));
     this.network = createNetwork<IpPacket>(maxHosts, scheduler, random.split('network'), options, {
-      arrive: (packet) => (this.hosts[packet.to]?.hasPower ? packet.arrive() : packet.lose()),
+      arrive: (packet) => this.deliver(packet),
       lose: (packet) => packet.lose(),
     });
   }
@@ -86,6 +98,30 @@ export class Internet {
   /** Whether a packet from `from` would reach `to` now. */
   isReachable(from: ProgramHost, to: ProgramHost): boolean {
     return to.hasPower && !this.network.isCut(from.index, to.index);
+  }
+
+  /**
+   * Holds the packets of these senders at the end of their way, where a later cut no longer reaches them. Returns a function that
+   * delivers them and returns their number.
+   */
+  stall(senders: readonly Sender[]): () => number {
+    const stall: Stall = { senders: new Set(senders), held: [] };
+    this.stalls.add(stall);
+    return () => {
+      this.stalls.delete(stall);
+      for (const packet of stall.held) this.deliver(packet);
+      return stall.held.length;
+    };
+  }
+
+  private deliver(packet: IpPacket): void {
+    for (const { senders, held } of this.stalls) {
+      if (!senders.has(packet.sender)) continue;
+      held.push(packet);
+      return;
+    }
+    if (this.hosts[packet.to]?.hasPower) packet.arrive();
+    else packet.lose();
   }
 
   /** Counts a packet that carries data or opens a connection. */

@@ -23,7 +23,7 @@ export class Segment implements IpPacket {
   /** `unconfirmed` segments have arrived, but their acknowledgement was lost. */
   state: 'new' | 'sent' | 'lost' | 'unconfirmed' | 'acknowledged' = 'new';
   hasArrived = false;
-  private readonly sender: Sender;
+  readonly sender: Sender;
 
   constructor(sender: Sender, kind: SegmentKind, bytes: Uint8Array) {
     this.sender = sender;

@@ -162,6 +162,7 @@ export class Socket implements Stream, Handle {
       sentAt: scheduler.now,
       body: null,
       size: headerSize,
+      sender: this.sender,
       arrive: () => {
         this.sender.expedite();
         peer.wasReset();
@@ -181,7 +182,7 @@ export class Socket implements Stream, Handle {
 
   private receive(kind: SegmentKind, bytes: Uint8Array): void {
     if (this.isGone) return;
-    const { journal, scheduler } = this.host.kernel;
+    const { internet, journal, scheduler } = this.host.kernel;
     this.heardAt = scheduler.now;
     if (kind !== 'data') {
       journal.note(eventCode.deliver, this.host, `received ${kind.toUpperCase()} from ${this.peerName()}`);
@@ -191,6 +192,7 @@ export class Socket implements Stream, Handle {
     else {
       journal.received(this.host, this.peer.host, this.remote.port, bytes);
       this.inbox.push(bytes);
+      for (const listener of internet.dataListeners) listener(this.peer.host.id, this.host.id);
     }
     this.notify();
   }

@@ -36,7 +36,10 @@ export function bind(process: ProgramProcess, at: Endpoint, receive: Receiver): 
         arrive() {
           journal.received(peer, host, port, copy);
           const address = isLoopback(to.address) ? loopback : host.address;
-          peer.udpPorts.find(to)?.(Buffer.from(copy), { address, port });
+          const receiver = peer.udpPorts.find(to);
+          if (receiver === undefined) return;
+          receiver(Buffer.from(copy), { address, port });
+          for (const listener of internet.dataListeners) listener(host.id, peer.id);
         },
         lose() {},
       };
