@@ -14,6 +14,7 @@ export interface Library {
 
 export const libraries: readonly Library[] = [
   { name: 'hashicorp', module: 'github.com/hashicorp/raft@v1.7.3', server: '../published/kit/raft' },
+  { name: 'etcd', module: 'go.etcd.io/raft/v3@v3.6.0', server: 'etcd/server' },
 ];
 
 const here = import.meta.dirname;
