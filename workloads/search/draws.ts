@@ -25,3 +25,19 @@ export function timeUpTo(random: Random, longest: Nanos): Nanos {
   if (random.chance(zeroShare)) return 0;
   return Math.round(longest / 10 ** (ordersOfMagnitude * random.unit()));
 }
+
+export type Weights<Item extends string> = Readonly<Partial<Record<Item, number>>>;
+
+/** Each item as often as its weight, which is a whole number. */
+export const weighted = <Item>(items: readonly Item[], weightOf: (item: Item) => number): Item[] =>
+  items.flatMap((item) => Array.from({ length: weightOf(item) }, () => item));
+
+/** Draws a few items by their weights, often only one. An item may come twice. */
+export function fewOf<Item extends string>(
+  random: Random,
+  weights: Weights<Item>,
+  isAllowed: (item: Item) => boolean = () => true,
+): Item[] {
+  const all = weighted((Object.keys(weights) as Item[]).filter(isAllowed), (item) => weights[item] ?? 0);
+  return Array.from({ length: random.pick([1, 1, 2, 4]) }, () => random.pick(all));
+}

@@ -2,11 +2,10 @@
 import type { Capability } from '../../harness/core/faults/cluster.ts';
 import type { InjectedFault, StepControls } from '../../harness/core/model/steps.ts';
 import type { JsonObject, NodeId } from '../../harness/core/model/types.ts';
-import type { Survives } from '../contracts/parts/promises.ts';
 
 /** One fault on one role, such as killing the broker. */
 export interface FaultChoice {
-  /** An episode turns all choices of one kind on or off. */
+  /** A step stores it, with the position of the choice among those of its kind. */
   readonly kind: string;
   /** Its heal starts a node, so it can hit again while the node recovers. */
   readonly restarts?: boolean;
@@ -18,7 +17,7 @@ const crashes = ['kill', 'stop', 'power', 'torn-write'];
 
 /** The nemeses that end a process, and that acknowledged data was promised to survive. */
 export function survivedCrashes(promises: {
-  readonly survives: Survives;
+  readonly survives: 'nothing' | 'kill' | 'power-loss';
   readonly repairsTornWrites?: boolean | undefined;
 }): string[] {
   if (promises.survives === 'nothing') return [];
@@ -50,4 +49,4 @@ export const aimedAt = (nemesis: string, node: NodeId): JsonObject =>
 export const canInject = ({ cluster }: StepControls, crash: string): boolean => cluster.can.has(crash as Capability);
 
 /** What a scenario injects if its `Generation` has `replicas`, besides their crashes. */
-export const nemesesOfReplicas = ['partition', 'pause', 'slow', 'drip'];
+export const nemesesOfReplicas = ['partition', 'pause', 'slow', 'drip', 'stall'];

@@ -1,14 +1,16 @@
 /** What a contract tells the generator of long histories. */
+
 import { seconds } from '../../harness/core/model/define.ts';
 import { runsWith } from '../../harness/core/model/revision.ts';
 import type { StepControls } from '../../harness/core/model/steps.ts';
 import type { Nanos, NodeId, Operation } from '../../harness/core/model/types.ts';
+import type { Random } from '../../harness/core/util/random.ts';
 import type { RandomHook } from './background.ts';
 import type { FaultChoice } from './faults.ts';
 
 export interface Generation {
   /** Sends the next operation of a client. */
-  operate(client: number): Promise<Operation>;
+  operate(client: number, route?: Route): Promise<Operation>;
   /** Default: `defaultClients`. */
   readonly clients?: number;
   /** Operations per second over all clients, if the service is that fast. The opening burst is faster. */
@@ -24,13 +26,23 @@ export interface Generation {
    * Waits until the service is back, and reads what the next writes would cover up. No load runs meanwhile. It must not start with
    * new work, which could wake a service that is stuck.
    */
-  verify(): Promise<void>;
+  verify?(): Promise<void>;
   /** Set if the promises also hold while some nodes go on without the others. */
   readonly replicas?: Replicas | undefined;
   /** The brokers and databases that may be killed alone, and stay down for long. */
   readonly backends?: readonly string[];
   /** For crashes at file operations. The scenario must list the nemesis `crash-point`. */
   readonly crashes: Crashes;
+}
+
+/** How the search would like an operation to be sent. */
+export interface Route {
+  /** Default: the client's own node. */
+  readonly node: NodeId | undefined;
+  /** See `Invocation.isPatient`. */
+  readonly isPatient: boolean;
+  /** An operation that is drawn from this stays the same when other steps are dropped. */
+  readonly random: Random;
 }
 
 export interface Crashes {
@@ -47,23 +59,27 @@ export interface Replicas {
   nodes(): readonly NodeId[];
   /** The nemeses that may crash them now. They may always be cut off or paused. */
   crashes(): readonly string[];
-  /** Sends new writes until these nodes have served one without the others, or have had their time. */
-  tryWrite(among: readonly NodeId[]): Promise<unknown>;
-  /** Set if a connected majority must serve: the same, but waits for long enough to prove an outage, and then gives up. */
-  awaitWrite?(majority: readonly NodeId[]): Promise<unknown>;
+  /** The nemeses that may damage or erase the files of one of them. Default: none. */
+  readonly damages?: readonly string[];
+  /** Clauses on the faults that were left out, because no promise covers them. */
+  readonly unpromised?: readonly string[];
+  /** Whether a majority of them elects one as its leader. */
+  readonly electsLeader: boolean;
+  /** Sends new writes that these nodes could serve without the others, at most one to each. */
+  writeAt(nodes: readonly NodeId[]): readonly Promise<Operation>[];
+  /** How long they usually need at most to serve again. */
+  readonly servesWithin: Nanos;
+  /** Set if a connected majority must serve: how long to wait, so that the rules see an outage. */
+  readonly provesOutageAfter?: Nanos;
   /** The nodes that take reads. */
   readonly readers: readonly NodeId[];
   /** Reads the write that was acknowledged last. */
   readNewest(reader: NodeId): Promise<Operation>;
   /** Reads at each of the readers what may have changed since then. Resolves to those that stopped answering. */
   audit(readers: readonly NodeId[], since: Nanos): Promise<readonly NodeId[]>;
-  /** The hooks to call at a node while it loses the lead. */
-  hooksAt?(node: NodeId): readonly RandomHook[];
+  /** The hooks that may be called at any of them at any time. `transfer`, `leave` and `join` get another node as their input. */
+  readonly hooks?: readonly string[];
 }
-
-/** Waits for a write of nodes that are all connected. */
-export const awaitMajority = (replicas: Replicas, majority: readonly NodeId[]): Promise<unknown> =>
-  (replicas.awaitWrite ?? replicas.tryWrite)(majority);
 
 /** How long to wait for a node that is known to serve, once it has caught up. */
 export const catchUpPatience = (reactsWithin: Nanos): Nanos => 10 * reactsWithin + seconds(10);

@@ -37,8 +37,6 @@ const firstRevisionWith = {
   tornEvidence: 3,
   /** The final reads ask every node again for a write that is missing. */
   rereadsMissing: 4,
-  /** The note of a round of overlapping outages says that the leader is cut off too. */
-  leaderInRoundNotes: 4,
   /** The scenarios of a lock go on after a late grant, and ask until they have evidence. */
   lockEvidence: 4,
   /** A long generated history plays rounds of steps, which it stores. */

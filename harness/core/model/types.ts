@@ -96,6 +96,8 @@ export interface Invocation {
   readonly key?: string;
   /** The node to send it to. Default: the node that the client is bound to. */
   readonly node?: NodeId;
+  /** A contract's client waits ten times as long as usual for the answer. It is not recorded. Default: false. */
+  readonly isPatient?: boolean;
 }
 
 /** An invocation together with its completion. */

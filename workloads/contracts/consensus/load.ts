@@ -1,81 +1,80 @@
 /** The operations of a generated history. */
-import type { Invocation, NodeId } from '../../../harness/core/model/types.ts';
-import { turnsOn } from '../../search/draws.ts';
+
+import { isOk } from '../../../harness/core/measure/outcomes.ts';
+import type { Invocation } from '../../../harness/core/model/types.ts';
+import type { Random } from '../../../harness/core/util/random.ts';
+import { turnsOn, weighted } from '../../search/draws.ts';
 import type { Generation } from '../../search/generation.ts';
 import { newestKey, nodeOfClient } from '../../search/load.ts';
-import { isOk } from '../parts/history.ts';
-import { createKeyPicker, createNewKeys } from '../parts/rows/key-names.ts';
-import { isUpdate } from './rules/periods.ts';
+import { createNewKeys } from '../parts/rows/key-names.ts';
+import { asWrite } from '../parts/rows/lost-writes.ts';
+import { tryOut } from '../parts/try-out.ts';
 import type { Group } from './scenarios/group.ts';
 
-const shares = { lists: 0.2, updates: 0.6, hotKey: 0.3, oldKeyAgain: 0.3, atServingNode: 0.95 };
+const shares = { lists: 0.2, appends: 0.6, recentKey: 0.6 };
+/** Many keys are written only once, because a later write would hide a loss. */
+const weights = { create: 5, 'read-newest': 2, read: 3, write: 1, cas: 2, delete: 2 };
 
 /** A read returns the whole list, so lists are kept short. */
 const operationsPerList = 40;
-/** This keeps the search for a linearization short, even if many outcomes are unknown. */
-const operationsPerHotKey = 24;
+/** Operations on the last few keys meet each other, and the writes whose outcome is still unknown. */
+const recentKeys = 3;
 
-/** Most keys are written once, because a later write would hide a loss. One hot key at a time gets every kind of update. */
 export function createLoad(group: Group): Generation['operate'] {
-  const { random, send, clientNodes, has } = group;
-  const newKey = createNewKeys(random, turnsOn(random) ? 0.8 : 0);
-  const hotActions = ['read', 'read', 'write', ...['cas', 'cas', 'delete'].filter(has)];
+  const { send, clientNodes, has } = group;
+  const newKey = createNewKeys(group.random, turnsOn(group.random) ? 0.8 : 0);
+  const possible = (Object.keys(weights) as (keyof typeof weights)[]).filter(
+    (kind) => (kind !== 'cas' && kind !== 'delete') || has(kind),
+  );
+  const kinds = weighted(possible, (kind) => weights[kind]);
   const keys: string[] = [];
-  let hot = { key: newKey(), uses: 0, lastSeen: 0 };
+  const lastSeen = new Map<string | undefined, number>();
   let lastValue = 0;
   let listOperations = 0;
 
-  function ofList(): Invocation {
+  function ofList(random: Random): Invocation {
     const key = `l${Math.floor(listOperations++ / operationsPerList)}`;
-    return random.chance(shares.updates)
+    return random.chance(shares.appends)
       ? { action: 'append', key, input: ++lastValue }
       : { action: 'list', key, input: null };
   }
-  function ofHotKey(): Invocation {
-    if (hot.uses === operationsPerHotKey) {
-      const isOld = keys.length > 0 && random.chance(shares.oldKeyAgain);
-      hot = { key: isOld ? random.pick(keys) : newKey(), uses: 0, lastSeen: 0 };
-    }
-    hot.uses++;
-    const { key, lastSeen } = hot;
-    const action = random.pick(hotActions);
-    if (action === 'read') return { action, key, input: null };
-    if (action === 'cas') return { action, key, input: [lastSeen, ++lastValue] };
-    return { action: 'write', key, input: action === 'delete' ? null : ++lastValue };
-  }
-  function next(): Invocation {
-    if (has('append') && random.chance(shares.lists)) return ofList();
-    if (random.chance(shares.hotKey)) return ofHotKey();
-    if (random.chance(0.5)) return { action: 'read', key: newestKey(group) || hot.key, input: null };
+  function create(): Invocation {
     const key = newKey();
     keys.push(key);
-    return { action: 'write', key, input: ++lastValue };
+    lastSeen.set(key, ++lastValue);
+    return { action: 'write', key, input: lastValue };
   }
-  return async (client) => {
-    const operation = await send({ ...next(), node: nodeOfClient(clientNodes, client) });
-    const value = operation.action === 'read' ? operation.completion.output : operation.input;
-    if (operation.key === hot.key && isOk(operation) && typeof value === 'number') hot.lastSeen = value;
+  function next(random: Random): Invocation {
+    if (has('append') && random.chance(shares.lists)) return ofList(random);
+    const kind = random.pick(kinds);
+    if (kind === 'read-newest') return { action: 'read', key: newestKey(group), input: null };
+    if (kind === 'create' || keys.length === 0) return create();
+    const key = random.pick(random.chance(shares.recentKey) ? keys.slice(-recentKeys) : keys);
+    if (kind === 'read') return { action: 'read', key, input: null };
+    if (kind === 'cas') return { action: 'cas', key, input: [lastSeen.get(key) ?? 0, ++lastValue] };
+    return { action: 'write', key, input: kind === 'delete' ? null : ++lastValue };
+  }
+  return async (client, route) => {
+    const node = route?.node ?? nodeOfClient(clientNodes, client);
+    const operation = await send({
+      ...next(route?.random ?? group.random),
+      node,
+      isPatient: route?.isPatient === true,
+    });
+    const value = operation.action === 'read' ? operation.completion.output : asWrite(operation).input;
+    if (isOk(operation) && typeof value === 'number') lastSeen.set(operation.key, value);
     return operation;
   };
 }
 
-/** Replays a run of 0.10.0, in which most requests went to the node that had served the last one. */
-export function createLoadWithoutEpisodes({ random, send, clientNodes, has }: Group): Generation['operate'] {
-  const nextKey = createKeyPicker(random);
-  const listShare = has('append') && turnsOn(random) ? shares.lists : 0;
-  let serving: NodeId | undefined;
-  let lastValue = 0;
-  let listOperations = 0;
-  return async () => {
-    const node = serving !== undefined && random.chance(shares.atServingNode) ? serving : random.pick(clientNodes);
-    const isList = random.chance(listShare);
-    const key = isList ? `l${Math.floor(listOperations++ / operationsPerList)}` : nextKey();
-    const request = random.chance(shares.updates)
-      ? { action: isList ? 'append' : 'write', input: ++lastValue }
-      : { action: isList ? 'list' : 'read', input: null };
-    const operation = await send({ ...request, key, node });
-    if (isOk(operation) && isUpdate(operation)) serving = node;
-    if (!isOk(operation) && node === serving) serving = undefined;
-    return operation;
+/** Sees `cas` and `delete` succeed. Each attempt gets a key of its own, since an earlier one may still take effect. */
+export async function tryUpdates(group: Group): Promise<void> {
+  const send: Group['send'] = async ({ action }) => {
+    const { key = '', input, node } = await group.commit();
+    return group.send(
+      action === 'cas' ? { action, key, input: [input, 0], node } : { action: 'write', key, input: null, node },
+    );
   };
+  for (const action of ['cas', 'delete'].filter(group.has))
+    await tryOut({ ...group, send }, () => ({ action, input: null }));
 }

@@ -3,8 +3,8 @@
 import { milliseconds } from '../../../harness/core/model/define.ts';
 import { turnsOn } from '../../search/draws.ts';
 import { onEach, survivedCrashes } from '../../search/faults.ts';
-import { generate } from '../old-runs/episodes.ts';
 import { hooksByName, randomHook } from '../parts/hooks.ts';
+import { generate } from '../parts/search.ts';
 import { rows, scenario } from './scenarios/table.ts';
 
 const shares = { searches: 0.15, reads: 0.1, bulks: 0.03, hotRows: 0.7, roundsWithRebuilds: 0.4 };

@@ -5,11 +5,11 @@ import { maxOf } from '../../lib/sorted.ts';
 import { calledIn } from '../../lib/timeline.ts';
 import { turnsOn } from '../../search/draws.ts';
 import { type FaultChoice, nemesesOfReplicas, onEach, survivedCrashes } from '../../search/faults.ts';
-import { hasEpisodes, type Replicas } from '../../search/generation.ts';
-import { awaitSuccess, clientsFor, nodeOfClient } from '../../search/load.ts';
-import { generate } from '../old-runs/episodes.ts';
+import { hasEpisodes, type Replicas, type Route } from '../../search/generation.ts';
+import { clientsFor, nodeOfClient } from '../../search/load.ts';
 import { isOk } from '../parts/history.ts';
 import { killingEachTier } from '../parts/pipeline.ts';
+import { generate } from '../parts/search.ts';
 import { entriesOf } from './rules/records.ts';
 import { failoverTime, replicaFaults } from './scenarios/failover.ts';
 import { type Log, scenario } from './scenarios/scenario.ts';
@@ -32,8 +32,8 @@ export const generated = scenario({
     const acknowledged = log.offsets();
     let verified = Number.NEGATIVE_INFINITY;
     const hasOwnClients = promises.failsOver && hasEpisodes(log);
-    async function operate(client: number): Promise<Operation> {
-      const node = hasOwnClients ? nodeOfClient(log.clientNodes, client) : undefined;
+    async function operate(client: number, route?: Route): Promise<Operation> {
+      const node = route?.node ?? (hasOwnClients ? nodeOfClient(log.clientNodes, client) : undefined);
       if (random.chance(shares.polls)) return log.poll(random.pick(acknowledged.slice(-lookBack)), node);
       const append = await log.append(log.newValue(), node);
       if (isOk(append)) acknowledged.push(Number(append.completion.output));
@@ -46,7 +46,7 @@ export const generated = scenario({
       choice.kind === 'power' && !promises.repairsTornWrites ? gate.betweenCalls(choice) : choice,
     );
     return generate(log, {
-      operate: (client) => gate.pass(() => operate(client)),
+      operate: (client, route) => gate.pass(() => operate(client, route)),
       clients: clientsFor(log, log.clientNodes),
       rate: 60,
       faults: [
@@ -84,10 +84,10 @@ function replicasOf(log: Log): Replicas {
   return {
     nodes: () => cluster.nodes,
     crashes: () => crashesAmidWrites(log),
-    tryWrite(among) {
-      const entries = clientNodes.filter((node) => among.includes(node));
-      return awaitSuccess(log, 2 * failoverTime, () => entries.map((node) => log.append(log.newValue(), node)));
-    },
+    electsLeader: true,
+    servesWithin: 2 * failoverTime,
+    writeAt: (nodes) =>
+      clientNodes.filter((node) => nodes.includes(node)).map((node) => log.append(log.newValue(), node)),
     readers: clientNodes,
     readNewest: (node) => log.poll(Number(soFar().operations.findLast(isAcknowledged)?.completion.output), node),
     async audit(nodes, since) {

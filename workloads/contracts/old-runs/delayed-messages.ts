@@ -2,25 +2,24 @@
  * A node, mostly the leader, is left behind with messages in flight, and the others go on. It then gets those messages in slices, one
  * link ahead of another, and is asked for the newest write before each.
  */
+
 import type { InjectedFault, StepControls } from '../../../harness/core/model/steps.ts';
-import type { Nanos, NodeId } from '../../../harness/core/model/types.ts';
-import { alongside } from '../../search/background.ts';
+import type { Nanos } from '../../../harness/core/model/types.ts';
 import { timeUpTo } from '../../search/draws.ts';
-import { awaitMajority, type Replicas } from '../../search/generation.ts';
+import { whileReading } from '../../search/load.ts';
 import type { Episode, RoundKind } from './episode.ts';
+import { awaitMajority, type OldReplicas, tryWriteOf } from './load.ts';
 
 const shares = { leader: 0.9, paused: 0.85, episodesWithSlowLinks: 0.85 };
 const wantedRounds = 12;
 const slices = 16;
 const maxEarlySlices = 4;
-/** On a busy host, a fault takes much longer than its slices. */
-const maxOpenReads = 2 * slices;
 /** In parts of `reactsWithin`. All slices together must take less than the node needs to notice its isolation. */
 const times = { betweenSlices: 1 / 60, longestSlice: 1 / 5, beforePause: 1 / 10, betweenRounds: 1 / 3 };
 /** In parts of `reactsWithin`. None of them disturbs a leader. */
 const linkDelays = [1 / 50, 1 / 30, 1 / 20];
 
-export const delayedMessages = (controls: StepControls, replicas: Replicas, reactsWithin: Nanos): RoundKind => ({
+export const delayedMessages = (controls: StepControls, replicas: OldReplicas, reactsWithin: Nanos): RoundKind => ({
   name: 'delayed messages',
   weight: 2,
   overlaps: true,
@@ -44,10 +43,10 @@ async function slowLinks(
   return tryInject('slow', { target: 'all', meanMs: Math.ceil(delay / 1e6), jitterMs: 0 });
 }
 
-async function playRound(episode: Episode, replicas: Replicas, reactsWithin: Nanos): Promise<void> {
+async function playRound(episode: Episode, replicas: OldReplicas, reactsWithin: Nanos): Promise<void> {
   const { faultRandom: random, sleep, inject } = episode;
   const nodes = replicas.nodes();
-  await awaitMajority(replicas, nodes);
+  await awaitMajority(episode, replicas, nodes);
   await sleep(random.unit() * times.betweenRounds * reactsWithin);
   const leader = await episode.leaderAmong(nodes);
   const target = leader !== undefined && random.chance(shares.leader) ? leader : random.pick(nodes);
@@ -67,30 +66,13 @@ async function playRound(episode: Episode, replicas: Replicas, reactsWithin: Nan
   const drip = await whileReading(episode, replicas, replicas.readers, interval, () => inject('drip', options));
   await sleep(timeUpTo(random, times.beforePause * reactsWithin));
   const pause = isPaused ? await inject('pause', { target }) : undefined;
-  await replicas.tryWrite(nodes.filter((node) => node !== target));
+  await tryWriteOf(
+    episode,
+    replicas,
+    nodes.filter((node) => node !== target),
+  );
   await pause?.heal();
 
   const reader = replicas.readers.includes(target) ? target : random.pick(replicas.readers);
   await whileReading(episode, replicas, [reader], interval, drip.heal);
-}
-
-/** Keeps starting reads without waiting for their answers. The ordinary clients soon hang. */
-async function whileReading<Result>(
-  episode: Episode,
-  replicas: Replicas,
-  readers: readonly NodeId[],
-  interval: Nanos,
-  work: () => Promise<Result>,
-): Promise<Result> {
-  let open = 0;
-  async function read(reader: NodeId): Promise<void> {
-    open++;
-    await replicas.readNewest(reader);
-    open--;
-  }
-  async function startReads(): Promise<void> {
-    if (open < maxOpenReads) for (const reader of readers) void read(reader);
-  }
-  await startReads();
-  return alongside(episode, [{ pause: () => interval, perform: startReads }], work);
 }

@@ -9,7 +9,7 @@ import { leaderAt } from '../../lib/timeline.ts';
 import { alongside, atRandom } from '../../search/background.ts';
 import { turnsOn } from '../../search/draws.ts';
 import type { Generation } from '../../search/generation.ts';
-import { clientsAt } from '../../search/load.ts';
+import { clientsAt } from './load.ts';
 
 /** One way to bring faults about. It lives as long as the run, so it can remember what it has tried. */
 export interface RoundKind {

@@ -1,5 +1,7 @@
 /**
- * Generates a long history: a burst without faults, and then episodes. Each plays rounds of one kind, and ends with an audit of all
+ * Replays a long history of 0.11.0, which stored only its seed. Nothing in this folder may change what a run does.
+ *
+ * It has a burst without faults, and then episodes. Each plays rounds of one kind, and ends with an audit of all
  * replicas and a check, so that the run stops at its first violation that is not a known failure.
  */
 
@@ -9,15 +11,16 @@ import { seconds } from '../../../harness/core/model/define.ts';
 import { type StepControls, untestedNote } from '../../../harness/core/model/steps.ts';
 import type { Nanos } from '../../../harness/core/model/types.ts';
 import type { Random } from '../../../harness/core/util/random.ts';
-import { createAuditor } from '../../search/audit.ts';
 import { alongside, atRandom } from '../../search/background.ts';
 import { turnsOn } from '../../search/draws.ts';
 import { createEarlyCheck } from '../../search/early-check.ts';
 import { type Generation, hasEpisodes } from '../../search/generation.ts';
-import { burst, clientsAt } from '../../search/load.ts';
-import { crashSites } from '../../search/moves/crash-sites.ts';
+import { burst } from '../../search/load.ts';
+import { createAuditor } from './auditor.ts';
+import { crashSites } from './crash-sites.ts';
 import { delayedMessages } from './delayed-messages.ts';
 import { episodeOf, type RoundKind } from './episode.ts';
+import { clientsAt } from './load.ts';
 import { longOutages } from './long-outages.ts';
 import { overlappingOutages } from './overlapping-outages.ts';
 import { hookGaps, proofOf, roundCountsOf, roundsText } from './proof.ts';
@@ -36,7 +39,7 @@ const longestBurst = {
 const repetitionTime = seconds(600);
 
 /** The steps of a generated history. Resolves with what it contained. */
-export const generate = (controls: StepControls, generation: Generation): Promise<string> =>
+export const replayOldRun = (controls: StepControls, generation: Generation): Promise<string> =>
   hasEpisodes(controls) ? generateEpisodes(controls, generation) : generateWithoutEpisodes(controls, generation);
 
 /** The kinds of round that the promises allow, in the order of their first turn. A single fault is the easiest to understand. */
@@ -63,7 +66,7 @@ async function generateEpisodes(controls: StepControls, generation: Generation):
   const auditor = replicas && createAuditor(controls, replicas, reactsWithin);
   const hasViolation = createEarlyCheck(controls);
   async function review(): Promise<boolean> {
-    await verify();
+    await verify?.();
     await auditor?.audit();
     return hasViolation();
   }

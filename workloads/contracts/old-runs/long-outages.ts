@@ -16,7 +16,7 @@ export function longOutages({ backends = [], verify }: Generation): RoundKind[] 
     for (const { target, isIdle } of episode.faultRandom.shuffle(rounds)) {
       if (isIdle) await keepDown(episode, target, 'in a silence');
       else await episode.withLoad((stopLoad) => keepDown(episode, target, 'under load', stopLoad));
-      await verify();
+      await verify?.();
     }
   }
   return [{ name: 'long outages', weight: 1, overlaps: false, play }];

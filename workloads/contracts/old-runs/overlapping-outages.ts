@@ -3,14 +3,13 @@
  * the leader at the same instant, and returns one by one.
  */
 
-import { runsWith } from '../../../harness/core/model/revision.ts';
 import type { InjectedFault, StepControls } from '../../../harness/core/model/steps.ts';
 import type { Nanos, NodeId } from '../../../harness/core/model/types.ts';
 import { alongside } from '../../search/background.ts';
 import { someOf, timeUpTo } from '../../search/draws.ts';
 import { aimedAt, canInject } from '../../search/faults.ts';
-import { awaitMajority, type Replicas } from '../../search/generation.ts';
 import type { Episode, RoundKind } from './episode.ts';
+import { awaitMajority, type OldReplicas } from './load.ts';
 
 const shares = {
   /** A restart clears what is wrong in memory. */
@@ -38,7 +37,7 @@ interface Outage {
 
 interface Outages {
   readonly episode: Episode;
-  readonly replicas: Replicas;
+  readonly replicas: OldReplicas;
   readonly reactsWithin: Nanos;
   readonly nodes: readonly NodeId[];
   readonly nemeses: readonly string[];
@@ -48,7 +47,7 @@ interface Outages {
   readonly calls: Promise<unknown>[];
 }
 
-export const overlappingOutages = (controls: StepControls, replicas: Replicas, reactsWithin: Nanos): RoundKind => ({
+export const overlappingOutages = (controls: StepControls, replicas: OldReplicas, reactsWithin: Nanos): RoundKind => ({
   name: 'overlapping outages',
   weight: 3,
   overlaps: true,
@@ -68,7 +67,7 @@ export const overlappingOutages = (controls: StepControls, replicas: Replicas, r
 });
 
 /** Only a node that is cut off goes on by itself, so that is the most common. */
-function drawNemeses(episode: Episode, replicas: Replicas): string[] {
+function drawNemeses(episode: Episode, replicas: OldReplicas): string[] {
   const { setUpRandom: random } = episode;
   const crashes = replicas.crashes().filter((nemesis) => nemesis in verbs && canInject(episode, nemesis));
   const others = random.chance(shares.episodesWithCrashes) ? someOf(random, ['pause', ...crashes]) : [];
@@ -104,7 +103,7 @@ async function leaveNext(outages: Outages): Promise<void> {
   away.push({ node, fault: await episode.tryInject(nemesis, aimedAt(nemesis, node)) });
   await sleep(timeUpTo(random, 2 * reactsWithin));
   await bringBack(outages, mostAway(outages));
-  if (random.chance(shares.awaitsWrite)) await awaitMajority(replicas, presentOf(outages));
+  if (random.chance(shares.awaitsWrite)) await awaitMajority(episode, replicas, presentOf(outages));
   await sleep(timeUpTo(random, reactsWithin / 2));
 }
 
@@ -113,14 +112,14 @@ async function leaveTogether(outages: Outages): Promise<void> {
   const { episode, replicas, reactsWithin, nodes, nemeses, away } = outages;
   const { faultRandom: random, sleep, tryInject } = episode;
   await bringBack(outages, 0);
-  await awaitMajority(replicas, nodes);
+  await awaitMajority(episode, replicas, nodes);
   await sleep((random.unit() * reactsWithin) / 2);
   const leader = await episode.leaderAmong(nodes);
   const leavers = random
     .shuffle(nodes.filter((node) => node !== leader))
     .slice(0, Math.floor(nodes.length / 2) + 1)
     .map((node) => ({ node, nemesis: random.pick(nemeses) }));
-  episode.announce(describeLeaving(outages, leader, leavers));
+  episode.announce(describeLeaving(leavers));
 
   // On containers, faults are injected one after another. This one makes them begin together.
   const cut = leader === undefined ? undefined : await tryInject('partition', aimedAt('partition', leader));
@@ -133,20 +132,12 @@ async function leaveTogether(outages: Outages): Promise<void> {
   // Mostly long enough for the leader to give them up, so that they must catch up.
   await sleep((0.5 + 1.5 * random.unit()) * reactsWithin);
   await bringBack(outages, mostAway(outages));
-  await awaitMajority(replicas, presentOf(outages));
+  await awaitMajority(episode, replicas, presentOf(outages));
 }
 
-function describeLeaving(
-  outages: Outages,
-  leader: NodeId | undefined,
-  leavers: readonly { readonly node: NodeId; readonly nemesis: string }[],
-): string {
+function describeLeaving(leavers: readonly { readonly node: NodeId; readonly nemesis: string }[]): string {
   const leaving = leavers.map(({ node, nemesis }) => `${node} ${verbs[nemesis]}`).join(' and ');
-  if (!runsWith('leaderInRoundNotes', outages.episode.soFar().header))
-    return `All nodes are back. At the same instant, ${leaving}. They return one by one.`;
-  const start = leader === undefined ? leaving : `the leader ${leader} is cut off until ${leaving}`;
-  const returning = leavers.slice(0, leavers.length - mostAway(outages)).map(({ node }) => ` Then ${node} returns.`);
-  return `After all outages have ended, ${start}.${returning.join('')}`;
+  return `All nodes are back. At the same instant, ${leaving}. They return one by one.`;
 }
 
 /** Ends the longest outages, until at most this many are left. */

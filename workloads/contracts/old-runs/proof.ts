@@ -1,4 +1,5 @@
 /** Says what a generated history contained. */
+
 import { takeoversOf } from '../../../checkers/coordination/leadership.ts';
 import { episodesOf } from '../../../harness/core/measure/episodes.ts';
 import { counted, formatCount } from '../../../harness/core/measure/format.ts';
@@ -6,6 +7,7 @@ import { injectedFaults, loadOperations } from '../../../harness/core/measure/ph
 import { type HookOutcome, hookFault, hookOutcomeNote, type StepControls } from '../../../harness/core/model/steps.ts';
 import type { Fault, History } from '../../../harness/core/model/types.ts';
 import { groupBy, groupsOf } from '../../../harness/core/util/groups.ts';
+import { describeFailedHook } from '../../search/coverage.ts';
 import { isOk } from '../parts/history.ts';
 import { notesOf } from '../parts/limits.ts';
 
@@ -55,8 +57,6 @@ export function hookGaps(history: History): string[] {
     .filter((outcomes) => outcomes.every(({ type }) => type !== 'ok'))
     .map(([{ action }]) => describeFailedHook(action));
 }
-
-export const describeFailedHook = (action: string): string => `the hook \`${action}\` never succeeded`;
 
 /** "3 kill, 2 pause" */
 function tally(faults: readonly Fault[]): string {

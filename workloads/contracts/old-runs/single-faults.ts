@@ -40,7 +40,7 @@ export function singleFaults({ faults, reactsWithin, verify }: Generation): Roun
         if (choice === undefined) episode.announce('No fault is injected.');
         else turns.set(choice, turnsOf(choice) + 1);
         await episode.withLoad((stopLoad) => playRound(episode, style, choice && announced(episode, choice), stopLoad));
-        await verify();
+        await verify?.();
       } while (!episode.isOver());
     },
     coverage() {

@@ -1,11 +1,13 @@
 /** Replays a run of 0.10.0, which chose its faults once, and injected one at a time. */
+
 import { injectedFaults } from '../../../harness/core/measure/phases.ts';
 import type { StepControls } from '../../../harness/core/model/steps.ts';
 import { type Activity, alongside, atRandom } from '../../search/background.ts';
 import { turnsOn } from '../../search/draws.ts';
 import type { FaultChoice } from '../../search/faults.ts';
 import type { Generation } from '../../search/generation.ts';
-import { burst, clientsAt } from '../../search/load.ts';
+import { burst } from '../../search/load.ts';
+import { clientsAt } from './load.ts';
 import { proofOf } from './proof.ts';
 import { chooseFaults, drawStyle, playRound } from './single-faults.ts';
 
@@ -20,12 +22,12 @@ export async function generateWithoutEpisodes(controls: StepControls, generation
   const loadAt = (pace: number): Activity[] => [...clientsAt(controls, generation, pace), ...hooks];
 
   await alongside(controls, loadAt(burst.speedUp * rate), () => sleep(burst.shareOfRun * duration));
-  await verify();
+  await verify?.();
   let waiting: FaultChoice[] = [];
   do {
     if (waiting.length === 0) waiting = random.shuffle(faults);
     await alongside(controls, loadAt(rate), (stopLoad) => playRound(controls, style, waiting.pop(), stopLoad));
-    await verify();
+    await verify?.();
   } while (now() < end);
 
   const proof = proofOf(controls, faults.length > 0);

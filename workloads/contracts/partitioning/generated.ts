@@ -6,10 +6,10 @@ import { turnsOn } from '../../search/draws.ts';
 import { type FaultChoice, isolating, nemesesOfReplicas, onEach, survivedCrashes } from '../../search/faults.ts';
 import type { Generation } from '../../search/generation.ts';
 import { hasEpisodes, type Replicas } from '../../search/generation.ts';
-import { awaitSuccess, clientsFor, newestKey, nodeOfClient } from '../../search/load.ts';
-import { generate } from '../old-runs/episodes.ts';
+import { clientsFor, newestKey, nodeOfClient } from '../../search/load.ts';
 import { createKeyPicker } from '../parts/rows/key-names.ts';
 import { inBatches, keysWrittenSince } from '../parts/rows/rows.ts';
+import { generate } from '../parts/search.ts';
 import { createMover, type FirstCall, type Mover, perform } from './scenarios/mover.ts';
 import { needsMove } from './scenarios/moves.ts';
 import { type Owners, type Shards, scenario } from './scenarios/shards.ts';
@@ -62,7 +62,9 @@ function replicasOf(shards: Shards, owners: Owners): Replicas {
   return {
     nodes: () => [...new Set(owners.values())],
     crashes: () => survivedCrashes(promises),
-    tryWrite: () => awaitSuccess(shards, timeout, () => [shards.change(shards.router(), shards.newKey())]),
+    electsLeader: false,
+    servesWithin: timeout,
+    writeAt: () => [shards.change(shards.router(), shards.newKey())],
     readers: clientNodes,
     readNewest: (node) => shards.send({ action: 'read', key: newestKey(shards), input: null, node }),
     audit: (nodes, since) => compareReplicas(shards, nodes, readsToAudit(shards, since, { write: 'read' })),

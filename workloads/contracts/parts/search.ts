@@ -1,5 +1,11 @@
 /** The pattern of generated histories. A script finds the bug that its author had in mind, and this looks for the others. */
+
 import { seconds } from '../../../harness/core/model/define.ts';
+import { runsWith } from '../../../harness/core/model/revision.ts';
+import type { StepControls } from '../../../harness/core/model/steps.ts';
+import type { Generation } from '../../search/generation.ts';
+import { runSearch } from '../../search/search.ts';
+import { replayOldRun } from '../old-runs/episodes.ts';
 import type { PatternDefinition, ScenarioDefinition } from './definition.ts';
 
 const defaultDuration = seconds(50);
@@ -15,7 +21,7 @@ export const generatedPattern = <Promises>(
     section: 'Generated histories',
     symptoms:
       'A promise is broken only after many operations, or after an unusual order of faults, hooks and silences.',
-    detection: 'Search further with --duration or --seeds, since each episode turns on other faults and hooks.',
+    detection: 'Search further with --search, since each round turns on other faults and hooks.',
   },
   symptoms: [],
   scenarios: [
@@ -25,3 +31,9 @@ export const generatedPattern = <Promises>(
     },
   ],
 });
+
+/** The steps of a generated history. Resolves with what it contained. */
+export const generate = (controls: StepControls, generation: Generation): Promise<string> =>
+  hasStoredRounds(controls) ? runSearch(controls, generation) : replayOldRun(controls, generation);
+
+export const hasStoredRounds = ({ soFar }: StepControls): boolean => runsWith('storedRounds', soFar().header);

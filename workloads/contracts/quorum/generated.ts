@@ -6,10 +6,10 @@ import { compareReplicas, readsToAudit } from '../../search/audit.ts';
 import { turnsOn } from '../../search/draws.ts';
 import { type FaultChoice, nemesesOfReplicas, onEach, survivedCrashes } from '../../search/faults.ts';
 import type { Generation, Replicas } from '../../search/generation.ts';
-import { awaitSuccess, clientsFor, newestKey, nodeOfClient } from '../../search/load.ts';
-import { generate } from '../old-runs/episodes.ts';
+import { clientsFor, newestKey, nodeOfClient } from '../../search/load.ts';
 import { hooksByName } from '../parts/hooks.ts';
 import { createKeyPicker, randomKey } from '../parts/rows/key-names.ts';
+import { generate } from '../parts/search.ts';
 import { largest } from './scenarios/scripts.ts';
 import { clockTolerance, converge, readsOfUpdates, repairHooks, type Store, scenario } from './scenarios/store.ts';
 
@@ -23,7 +23,7 @@ const readsAfterSwap = 40;
 export const generated = scenario({
   name: 'generated',
   about:
-    'Thousands of reads, writes and deletes meet single faults, overlapping outages, delayed messages and crashes at file operations. `repair` is called at random, and all nodes are compared after each episode.',
+    'Thousands of reads, writes and deletes meet single faults, overlapping outages, delayed messages and crashes at file operations. `repair` is called at random, and all nodes are compared after each round.',
   nemeses: (promises) => [
     ...nemesesOfReplicas,
     'crash-point',
@@ -65,11 +65,11 @@ function replicasOf(store: Store): Replicas {
   return {
     nodes: () => storage,
     crashes: () => survivedCrashes(promises),
-    tryWrite(among) {
-      const coordinators = clientNodes.filter((node) => among.includes(node) || !storage.includes(node));
-      return awaitSuccess(store, timeout, () =>
-        coordinators.map((node) => ask({ action: 'write', key: randomKey(random), node })),
-      );
+    electsLeader: false,
+    servesWithin: timeout,
+    writeAt(nodes) {
+      const coordinators = clientNodes.filter((node) => nodes.includes(node) || !storage.includes(node));
+      return coordinators.map((node) => ask({ action: 'write', key: randomKey(random), node }));
     },
     readers: clientNodes,
     readNewest: (node) => ask({ action: 'read', key: newestKey(store), node }),

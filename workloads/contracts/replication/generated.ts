@@ -8,11 +8,11 @@ import { compareReplicas, readsToAudit } from '../../search/audit.ts';
 import { turnsOn } from '../../search/draws.ts';
 import { aimedAt, type FaultChoice, nemesesOfReplicas, onEach } from '../../search/faults.ts';
 import type { Generation, Replicas } from '../../search/generation.ts';
-import { awaitSuccess, clientsFor, newestKey, nodeOfClient } from '../../search/load.ts';
-import { generate } from '../old-runs/episodes.ts';
+import { clientsFor, newestKey, nodeOfClient } from '../../search/load.ts';
 import { createKeyPicker } from '../parts/rows/key-names.ts';
 import { keysWrittenSince } from '../parts/rows/rows.ts';
 import { retryInterval } from '../parts/rows/waits.ts';
+import { generate } from '../parts/search.ts';
 import { canReadCopies, type Promises } from './options.ts';
 import { backoffOf } from './rules/catch-up.ts';
 import { firstClaimsOf } from './rules/primaries.ts';
@@ -84,7 +84,9 @@ function replicasOf(set: ReplicaSet, routing: Routing): Replicas {
   return {
     nodes: () => members.filter((node) => node !== routing.primary),
     crashes: () => (promises.rejoins || !wasPrimaryReplaced(set) ? ['kill'] : []),
-    tryWrite: () => awaitSuccess(set, timeout, () => [set.change(set.entryOf(routing.primary), set.newKey())]),
+    electsLeader: false,
+    servesWithin: timeout,
+    writeAt: () => [set.change(set.entryOf(routing.primary), set.newKey())],
     readers: canReadCopies(set) || gateways.length === 0 ? members : gateways,
     readNewest: (node) => set.send({ action, key: newestKey(set), input: null, node }),
     audit: (nodes, since) => compareReplicas(set, nodes, readsToAudit(set, since, { write: action })),

@@ -1,9 +1,9 @@
 import { seconds } from '../../../harness/core/model/define.ts';
 import { turnsOn } from '../../search/draws.ts';
 import { survivedCrashes } from '../../search/faults.ts';
-import { generate } from '../old-runs/episodes.ts';
 import { hooksByName, randomHook } from '../parts/hooks.ts';
 import { eventRateOf, pipelineFaults, pipelineNemeses } from '../parts/pipeline.ts';
+import { generate } from '../parts/search.ts';
 import { collect, emitOne } from './scenarios/job.ts';
 import { checkpointWait, scenario } from './scenarios/scenario.ts';
 

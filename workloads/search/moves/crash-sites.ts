@@ -4,21 +4,16 @@
  */
 
 import type { CrashSite, SiteWatch } from '../../../harness/core/faults/crash-sites.ts';
-import { episodesOf } from '../../../harness/core/measure/episodes.ts';
-import { counted, formatCount } from '../../../harness/core/measure/format.ts';
 import { isOk } from '../../../harness/core/measure/outcomes.ts';
 import type { Interval } from '../../../harness/core/measure/phases.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { InjectedFault, StepControls } from '../../../harness/core/model/steps.ts';
 import type { JsonObject, NodeId } from '../../../harness/core/model/types.ts';
 import { assert } from '../../../harness/core/util/errors.ts';
-import type { Episode, RoundKind } from '../../contracts/old-runs/episode.ts';
 import { calledIn } from '../../lib/timeline.ts';
-import { alongside } from '../background.ts';
 import { timeUpTo } from '../draws.ts';
 import { canInject } from '../faults.ts';
 import { type Crashes, catchUpPatience, type Generation } from '../generation.ts';
-import { clientsAt } from '../load.ts';
 import { SiteLedger, type Situation } from './site-ledger.ts';
 
 const shares = {
@@ -44,11 +39,9 @@ const times = {
 const assumedCatchUp = 4;
 /** After this many sites that did not come, a round goes on with a plain crash. */
 const attemptsPerRound = 3;
-/** In an episode. Each round has a restart, so a slow service or host would otherwise get only one. */
-const wantedRounds = 6;
 
 /** What lasts from round to round. */
-interface Search {
+export interface SiteSearch {
   readonly generation: Generation;
   readonly crashes: Crashes;
   readonly ledger: SiteLedger;
@@ -57,9 +50,9 @@ interface Search {
   lateStarts: number;
 }
 
-interface Round {
-  readonly search: Search;
-  readonly episode: Episode;
+interface CrashRound {
+  readonly search: SiteSearch;
+  readonly controls: SiteControls;
   readonly target: string;
   readonly nemeses: readonly string[];
   readonly watch: SiteWatch;
@@ -73,42 +66,36 @@ interface Phase extends Situation {
   perform(): Promise<unknown>;
 }
 
-/** None if no crash is survived, or for simulated mechanisms, which have `pitchpole crash`. */
-export function crashSites(controls: StepControls, generation: Generation): RoundKind[] {
-  const { cluster } = controls;
-  const { crashes } = generation;
-  const isMechanism = cluster.world === 'sim' && !cluster.simulatesPrograms;
-  if (isMechanism || nemesesOf(controls, crashes).length === 0) return [];
-  const search: Search = { generation, crashes, ledger: new SiteLedger(), watched: new Set(), lateStarts: 0 };
-  const noFiles = `no node was seen to change a file ${cluster.world === 'sim' ? 'through `node:fs`' : 'in a `dataFolder`'}`;
+export interface SiteControls extends StepControls {
+  leaderAmong(nodes: readonly NodeId[]): Promise<NodeId | undefined>;
+  /** Whether every node serves requests while all is well. */
+  allServe(): boolean;
+  underLoad(work: () => Promise<void>): Promise<void>;
+  tellCrash(what: string): void;
+  tellPlainKill(target: string): void;
+}
 
-  function whyNot(): string | undefined {
-    if (nemesesOf(controls, crashes).length === 0) return 'the promises allow no more restarts';
-    return targetsOf(search).length === 0 ? noFiles : cluster.cannot.get('crash-point');
-  }
+export const createSiteSearch = (generation: Generation): SiteSearch => ({
+  generation,
+  crashes: generation.crashes,
+  ledger: new SiteLedger(),
+  watched: new Set(),
+  lateStarts: 0,
+});
 
-  async function play(episode: Episode): Promise<void> {
-    do {
-      await playRound(search, episode);
-      await generation.verify();
-    } while (episode.hasTimeFor(wantedRounds) && whyNot() === undefined);
-  }
+/** False if no crash is survived, and for simulated mechanisms, which have `pitchpole crash`. */
+export function hasCrashSites(controls: StepControls, crashes: Crashes): boolean {
+  const isMechanism = controls.cluster.world === 'sim' && !controls.cluster.simulatesPrograms;
+  return !isMechanism && nemesesOf(controls, crashes).length > 0;
+}
 
-  function coverage(): string | undefined {
-    if (search.watched.size === 0) return undefined;
-    const { tried, seen } = search.ledger.coverage();
-    if (seen === 0) return `no crash site, because ${noFiles}`;
-    const late =
-      search.lateStarts === 0 ? '' : ` (the tracer missed the beginning of ${counted(search.lateStarts, 'start')})`;
-    return `${formatCount(tried)} of ${counted(seen, 'crash site')} tried${late}`;
-  }
+export const describeNoFiles = ({ cluster }: StepControls): string =>
+  `no node was seen to change a file ${cluster.world === 'sim' && !cluster.syncDisks ? 'through `node:fs`' : 'in a `dataFolder`'}`;
 
-  function gaps(): string[] {
-    const { tried, seen } = search.ledger.coverage();
-    return seen > 0 && tried === 0 ? ['no crash site came while it was waited for (raise --duration)'] : [];
-  }
-
-  return [{ name: 'crashes at file operations', weight: 2, overlaps: true, whyNot, play, coverage, gaps }];
+/** Why no crash site can be tried now, as a clause. */
+export function whyNoCrashSite(controls: StepControls, search: SiteSearch): string | undefined {
+  if (!hasCrashSites(controls, search.crashes)) return 'the promises allow no more restarts';
+  return targetsOf(search).length === 0 ? describeNoFiles(controls) : controls.cluster.cannot.get('crash-point');
 }
 
 function nemesesOf(controls: StepControls, crashes: Crashes): string[] {
@@ -119,31 +106,31 @@ function nemesesOf(controls: StepControls, crashes: Crashes): string[] {
   return wanted.filter((nemesis) => survived.includes(nemesis) && canInject(controls, nemesis));
 }
 
-const targetsOf = ({ crashes, watched, ledger }: Search): string[] =>
+const targetsOf = ({ crashes, watched, ledger }: SiteSearch): string[] =>
   crashes.targets().filter((target) => !watched.has(target) || ledger.hasSites(target));
 
-async function playRound(search: Search, episode: Episode): Promise<void> {
+/** Crashes a node at the next site, perhaps again while it recovers, and waits until it serves. */
+export async function crashAtSite(search: SiteSearch, controls: SiteControls): Promise<void> {
   const { generation, crashes } = search;
-  const { cluster, faultRandom: random } = episode;
+  const { cluster, faultRandom: random } = controls;
   const targets = targetsOf(search);
-  const leader = await episode.leaderAmong(targets);
+  const leader = await controls.leaderAmong(targets);
   const target = leader !== undefined && random.chance(shares.leader) ? leader : random.pick(targets);
   assert(cluster.watchSites !== undefined, 'this world has no crash sites');
   const watch = await cluster.watchSites(target === 'all' ? cluster.nodes : [target]);
-  const round: Round = { search, episode, target, nemeses: nemesesOf(episode, crashes), watch, calls: [] };
-  // No hooks are called at random, since their file operations would pass for those of the load.
-  await alongside(episode, clientsAt(episode, generation, generation.rate), async () => {
+  const round: CrashRound = { search, controls, target, nemeses: nemesesOf(controls, crashes), watch, calls: [] };
+  await controls.underLoad(async () => {
     let crash: InjectedFault | undefined = await crashWhileRunning(round);
-    await episode.sleep(timeUpTo(random, 2 * generation.reactsWithin));
+    await controls.sleep(timeUpTo(random, 2 * generation.reactsWithin));
     while (crash !== undefined) crash = await recover(round, crash);
     await Promise.all(round.calls);
   });
   search.watched.add(target);
 }
 
-async function crashWhileRunning(round: Round): Promise<InjectedFault> {
-  const { search, episode, target } = round;
-  const { faultRandom: random, sleep } = episode;
+async function crashWhileRunning(round: CrashRound): Promise<InjectedFault> {
+  const { search, controls, target } = round;
+  const { faultRandom: random, sleep } = controls;
   const load: Phase = { target, activity: 'under load', perform: () => sleep(times.longestWait) };
   const opening: Phase = { ...load, perform: () => sleep(random.int(...times.opening)) };
   let crash = await crashAtAny(round, opening, search.ledger.missed(load), 1);
@@ -151,13 +138,11 @@ async function crashWhileRunning(round: Round): Promise<InjectedFault> {
     crash = await crashAtNext(round, search.ledger.takeTurn([load, ...hookPhases(round)], random));
   }
   if (crash !== undefined) return crash;
-  episode.announce(
-    `No crash site came. A plain kill of ${target === 'all' ? 'all nodes' : target} follows, to watch the start.`,
-  );
-  return episode.inject('kill', { target });
+  controls.tellPlainKill(target === 'all' ? 'all nodes' : target);
+  return controls.inject('kill', { target });
 }
 
-function hookPhases({ search, episode, target, calls }: Round): Phase[] {
+function hookPhases({ search, controls, target, calls }: CrashRound): Phase[] {
   const hooks = search.crashes.hooksAt?.(target) ?? {};
   return Object.entries(hooks).map(([name, hook]) => ({
     target,
@@ -166,14 +151,14 @@ function hookPhases({ search, episode, target, calls }: Round): Phase[] {
       const call = hook();
       calls.push(call);
       await call;
-      await episode.sleep(times.afterHook);
+      await controls.sleep(times.afterHook);
     },
   }));
 }
 
 /** Resolves to the next crash. If there is none, it ends the watch. */
-async function recover(round: Round, crash: InjectedFault): Promise<InjectedFault | undefined> {
-  const { search, episode, target, watch } = round;
+async function recover(round: CrashRound, crash: InjectedFault): Promise<InjectedFault | undefined> {
+  const { search, controls, target, watch } = round;
   const afterStart = search.generation.replicas === undefined ? 'just after a start' : 'while catching up';
   const phases: Phase[] = [
     { target, activity: 'during a start', perform: crash.heal },
@@ -185,7 +170,7 @@ async function recover(round: Round, crash: InjectedFault): Promise<InjectedFaul
   );
   const share = isOnlyRecoveryLeft ? shares.crashesAgain.later : shares.crashesAgain.atFirst;
   const known = phases.filter((phase) => search.ledger.hasSitesIn(phase));
-  const isChosen = episode.faultRandom.chance(share);
+  const isChosen = controls.faultRandom.chance(share);
   const isUnexplored = known.length === 0 && !search.watched.has(target);
   if (!isChosen && !isUnexplored) {
     // A traced start takes several times as long.
@@ -193,7 +178,7 @@ async function recover(round: Round, crash: InjectedFault): Promise<InjectedFaul
     for (const phase of phases) await phase.perform();
     return undefined;
   }
-  const trapped = known.length > 0 ? search.ledger.takeTurn(known, episode.faultRandom) : undefined;
+  const trapped = known.length > 0 ? search.ledger.takeTurn(known, controls.faultRandom) : undefined;
   for (const phase of phases) {
     const next = await (phase === trapped ? crashAtNext(round, phase) : observe(round, phase));
     if (next === undefined) continue;
@@ -206,26 +191,24 @@ async function recover(round: Round, crash: InjectedFault): Promise<InjectedFaul
 }
 
 /** A node may answer its inspection long before it has recovered and rejoined. */
-async function awaitService({ search, episode, target }: Round): Promise<void> {
-  const { clientNodes, now, soFar } = episode;
+async function awaitService({ search, controls, target }: CrashRound): Promise<void> {
+  const { clientNodes, now } = controls;
   const from = now();
   const restarted = clientNodes.filter((node) => target === 'all' || node === target);
-  function haveServed(nodes: readonly NodeId[], interval: Interval): boolean {
-    const served = calledIn(soFar().operations, interval).filter(isOk);
-    return served.length > 0 && nodes.every((node) => served.some((operation) => operation.node === node));
-  }
   const { reactsWithin } = search.generation;
-  const [firstEpisode] = episodesOf(soFar());
-  assert(firstEpisode !== undefined, 'a round is part of an episode');
-  const allServe = haveServed(clientNodes, { from: 0, to: firstEpisode.from });
-  const patience = allServe ? catchUpPatience(reactsWithin) : assumedCatchUp * reactsWithin;
-  await episode.within(patience, () => haveServed(restarted, { from, to: now() }));
-  await episode.sleep(times.afterStart);
+  const patience = controls.allServe() ? catchUpPatience(reactsWithin) : assumedCatchUp * reactsWithin;
+  await controls.within(patience, () => haveServed(controls, restarted, { from, to: now() }));
+  await controls.sleep(times.afterStart);
 }
 
-async function crashAtNext(round: Round, phase: Phase): Promise<InjectedFault | undefined> {
+export function haveServed({ soFar }: StepControls, nodes: readonly NodeId[], interval: Interval): boolean {
+  const served = calledIn(soFar().operations, interval).filter(isOk);
+  return served.length > 0 && nodes.every((node) => served.some((operation) => operation.node === node));
+}
+
+async function crashAtNext(round: CrashRound, phase: Phase): Promise<InjectedFault | undefined> {
   const { ledger } = round.search;
-  const site = ledger.choose(phase, round.episode.faultRandom);
+  const site = ledger.choose(phase, round.controls.faultRandom);
   if (site === undefined) return observe(round, phase);
   const crash = await crashAtAny(round, phase, [site], site.occurrence);
   if (crash === undefined) ledger.count(phase, site.name, 'misses');
@@ -234,13 +217,13 @@ async function crashAtNext(round: Round, phase: Phase): Promise<InjectedFault | 
 
 /** Resolves to undefined if the phase ends first. */
 async function crashAtAny(
-  round: Round,
+  round: CrashRound,
   phase: Phase,
   sites: readonly CrashSite[],
   operation: number,
 ): Promise<InjectedFault | undefined> {
   if (sites.length === 0) return observe(round, phase);
-  const { search, episode, target } = round;
+  const { search, controls, target } = round;
   const names = sites.map(({ name }) => name);
   const options = {
     target,
@@ -250,17 +233,20 @@ async function crashAtAny(
     ...drawCrash(round, sites),
     activity: phase.activity,
   };
-  const crash = await episode.tryInject('crash-point', options, episode.sleep(times.arming).then(phase.perform));
+  const crash = await controls.tryInject('crash-point', options, controls.sleep(times.arming).then(phase.perform));
   await collectSites(round, phase);
   if (crash === undefined) return undefined;
-  const fault = episode.soFar().faults.findLast(({ nemesis }) => nemesis === 'crash-point');
-  if (fault?.trap?.site === undefined) return episode.giveUp('a crash point could not be set');
+  const fault = controls.soFar().faults.findLast(({ nemesis }) => nemesis === 'crash-point');
+  if (fault?.trap?.site === undefined) return controls.giveUp('a crash point could not be set');
   search.ledger.count(phase, fault.trap.site, 'crashes');
-  episode.announce(`Crash point: ${fault.what}.`);
+  controls.tellCrash(fault.what);
   return crash;
 }
 
-function drawCrash({ episode: { faultRandom: random }, nemeses }: Round, sites: readonly CrashSite[]): JsonObject {
+function drawCrash(
+  { controls: { faultRandom: random }, nemeses }: CrashRound,
+  sites: readonly CrashSite[],
+): JsonObject {
   // A kill leaves the same files before a sync as after it.
   const needsPower = nemeses.includes('power') && sites.every(({ call }) => call === 'sync');
   const by = needsPower ? 'power' : random.pick(nemeses);
@@ -269,12 +255,12 @@ function drawCrash({ episode: { faultRandom: random }, nemeses }: Round, sites: 
   return { by, holdMs: Math.round(timeUpTo(random, times.longestHold) / 1e6) };
 }
 
-async function observe(round: Round, phase: Phase): Promise<undefined> {
+async function observe(round: CrashRound, phase: Phase): Promise<undefined> {
   await phase.perform();
   await collectSites(round, phase);
 }
 
-async function collectSites({ search, watch }: Round, phase: Phase): Promise<void> {
+async function collectSites({ search, watch }: CrashRound, phase: Phase): Promise<void> {
   const { sites, lateStarts } = await watch.report();
   search.ledger.see(phase, sites);
   search.lateStarts += lateStarts;

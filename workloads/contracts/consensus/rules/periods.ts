@@ -1,7 +1,11 @@
 /** Splits a history into periods with the same faults, and says which nodes could form a majority in each. */
+
+import { isOk } from '../../../../harness/core/measure/outcomes.ts';
 import type { Interval } from '../../../../harness/core/measure/phases.ts';
 import type { Fault, History, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
+import { calledIn, leaderAt } from '../../../lib/timeline.ts';
 import type { Injected } from '../../parts/history.ts';
+import { endOf } from '../../parts/history.ts';
 import { callsOf, hasSucceeded } from '../../parts/hooks.ts';
 import { faultsAndHooksOf, isActive, isHook } from '../../parts/rows/timeline.ts';
 
@@ -44,7 +48,7 @@ export function nodesLostTo({ nemesis, nodes, options }: Fault, members: readonl
   // The members may depend on another node, such as a database.
   if (nodes.some((node) => !members.includes(node))) return members;
   // A leader that can still send keeps the others from electing a new one, until it is paused.
-  if (nemesis === 'drip') return members;
+  if (nemesis === 'drip' || nemesis === 'stall') return members;
   if (nemesis !== 'partition') return nodes;
   // Raft need not make progress while links are cut only in one direction, or only between some nodes.
   if (options.side === undefined) return members;
@@ -60,10 +64,15 @@ export function meetsHealthyGroup(fault: Fault, disruptions: readonly Injected[]
 /** When a node had exited, or may have been removed. */
 function absencesOf(history: History): (Interval & { readonly node: NodeId })[] {
   const never = Number.POSITIVE_INFINITY;
-  const joins = callsOf(history, 'join').filter(hasSucceeded);
-  const removals = callsOf(history, 'leave').map(({ options: { input }, from }) => {
-    const join = joins.find((call) => call.options.input === input && call.from > from);
-    return { node: String(input), from, to: join?.until ?? never };
+  const joins = callsOf(history, 'join');
+  const removals = callsOf(history, 'leave').map((call) => {
+    const node = String(call.options.input);
+    const later = joins.filter(({ options, from }) => options.input === node && from > call.from);
+    // A node that leads before anybody has asked to add it again had not been removed by then.
+    const ledAt = hasSucceeded(call)
+      ? undefined
+      : lastLeadOf(history, node, { from: call.until, to: later[0]?.from ?? never });
+    return { node, from: ledAt ?? call.from, to: later.find(hasSucceeded)?.until ?? never };
   });
   const starts = history.events.filter(({ kind }) => kind === 'started');
   const exits = history.events
@@ -74,4 +83,15 @@ function absencesOf(history: History): (Interval & { readonly node: NodeId })[] 
       to: starts.find((one) => one.node === node && one.at > at)?.at ?? never,
     }));
   return [...removals, ...exits];
+}
+
+/** When the node last acknowledged a write as the leader. One that has not learned of its removal may claim to lead, but cannot commit. */
+function lastLeadOf(history: History, node: NodeId, interval: Interval): Nanos | undefined {
+  const isProof = (one: Operation): boolean =>
+    one.node === node &&
+    isUpdate(one) &&
+    isOk(one) &&
+    endOf(one) < interval.to &&
+    leaderAt(history, one.calledAt) === node;
+  return calledIn(history.operations, interval).findLast(isProof)?.calledAt;
 }

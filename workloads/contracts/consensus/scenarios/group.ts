@@ -58,7 +58,7 @@ export interface Group extends StepControls {
 /** Each of these writes must be read back. */
 const maxBurst = 150;
 /** `commit` waits this many times the longest outage, so that a busy host cannot explain its failure. */
-const outageMargin = 1.25;
+export const outageMargin = 1.25;
 
 /** In election timeouts. See `backsOff`. */
 const eagerTimeouts = 3;

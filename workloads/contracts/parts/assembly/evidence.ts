@@ -1,11 +1,12 @@
 /** What every scenario must have seen to work, whatever its steps say. A service that answers nothing breaks no rule about answers. */
+
 import { counted } from '../../../../harness/core/measure/format.ts';
 import { hasErrorKind } from '../../../../harness/core/measure/outcomes.ts';
 import type { Completion, History, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import { type Concern, concernsOf } from '../../../../harness/core/test/decide.ts';
 import { groupsOf } from '../../../../harness/core/util/groups.ts';
 import { calledIn } from '../../../lib/timeline.ts';
-import { describeFailedHook } from '../../old-runs/proof.ts';
+import { describeFailedHook } from '../../../search/coverage.ts';
 import { statusOf } from '../completions.ts';
 import type { Plan } from '../definition.ts';
 import { endOf, type Injected, isOk } from '../history.ts';

@@ -1,0 +1,71 @@
+/** What the promises and the world let a search do. The generator draws only from this. */
+
+import type { StepControls } from '../../harness/core/model/steps.ts';
+import type { Move, Trigger } from '../../harness/core/search/round.ts';
+import { groupsOf } from '../../harness/core/util/groups.ts';
+import { canInject } from './faults.ts';
+import type { Generation } from './generation.ts';
+import { hasCrashSites } from './moves/crash-sites.ts';
+import { reportsLeaders } from './play/leaders.ts';
+
+export interface Abilities {
+  readonly reactsWithinMs: number;
+  /** The usual rate of the load, in operations per second. */
+  readonly rate: number;
+  readonly hasBackgroundHooks: boolean;
+  readonly triggers: readonly Trigger['on'][];
+  readonly moves: readonly Move['do'][];
+  /** The contract's own faults. */
+  readonly faults: readonly { readonly kind: string; readonly choice: number; readonly restarts: boolean }[];
+  readonly hasLastingFaults: boolean;
+  readonly hasBackends: boolean;
+  readonly electsLeader: boolean;
+  /** The nemeses that may crash a replica, and those that may damage its files. */
+  readonly crashes: readonly string[];
+  readonly damages: readonly string[];
+  /** The hooks that a step may call at a replica, except those for membership. */
+  readonly hooks: readonly string[];
+}
+
+export function abilitiesOf(controls: StepControls, generation: Generation): Abilities {
+  const { can, activities } = controls.cluster;
+  const { replicas, faults } = generation;
+  const crashes = (replicas?.crashes() ?? []).filter((by) => by !== 'torn-write' && canInject(controls, by));
+  const damages = replicas?.damages ?? [];
+  const hooks = (replicas?.hooks ?? []).filter((name) => name !== 'leave' && name !== 'join');
+  const isReplicated = replicas !== undefined && can.has('cut');
+  const isPossible: Record<Move['do'], boolean> = {
+    leave: isReplicated,
+    return: true,
+    restart: crashes.length > 0,
+    'restart-without': crashes.length > 0,
+    cut: isReplicated && replicas.electsLeader,
+    hold: isReplicated && can.has('hold'),
+    stall: isReplicated && replicas.electsLeader && can.has('stall'),
+    slow: isReplicated,
+    send: isReplicated,
+    silence: true,
+    hook: hooks.length > 0,
+    'change-members': replicas?.hooks?.includes('leave') === true,
+    damage: damages.length > 0,
+    'crash-at-site': hasCrashSites(controls, generation.crashes),
+    fault: faults.length > 0,
+  };
+  const hasLeaders = replicas?.electsLeader === true && reportsLeaders(controls.soFar());
+  return {
+    reactsWithinMs: generation.reactsWithin / 1e6,
+    rate: generation.rate,
+    hasBackgroundHooks: generation.hooks.length > 0,
+    triggers: ['time', 'acknowledgement', ...(hasLeaders ? (['leader'] as const) : []), ...(activities?.kinds ?? [])],
+    moves: (Object.keys(isPossible) as Move['do'][]).filter((move) => isPossible[move]),
+    faults: groupsOf(faults, ({ kind }) => kind).flatMap((ofKind) =>
+      ofKind.map(({ kind, restarts = false }, choice) => ({ kind, choice, restarts })),
+    ),
+    hasLastingFaults: generation.hasLastingFaults === true,
+    hasBackends: (generation.backends ?? []).length > 0,
+    electsLeader: replicas?.electsLeader === true,
+    crashes,
+    damages,
+    hooks,
+  };
+}

@@ -1,0 +1,108 @@
+/** Counts what a run has tried, and says what it has not. */
+
+import { takeoversOf } from '../../checkers/coordination/leadership.ts';
+import { isOk } from '../../harness/core/measure/outcomes.ts';
+import { loadOperations } from '../../harness/core/measure/phases.ts';
+import { type HookOutcome, hookFault, hookOutcomeNote } from '../../harness/core/model/steps.ts';
+import type { NodeId } from '../../harness/core/model/types.ts';
+import type { SearchCoverage } from '../../harness/core/search/coverage.ts';
+import type { Move } from '../../harness/core/search/round.ts';
+import { groupsOf } from '../../harness/core/util/groups.ts';
+import type { Abilities } from './abilities.ts';
+import { describeNoFiles } from './moves/crash-sites.ts';
+import { reportsLeaders } from './play/leaders.ts';
+import type { Search } from './play/state.ts';
+
+export class Tally {
+  readonly counts: Record<string, Record<string, number>> = { rounds: {}, moves: {}, triggers: {}, audits: {} };
+  /** The nodes that used to serve reads, but did not answer the last audit. */
+  unanswered: readonly NodeId[] = [];
+
+  count(heading: 'rounds' | 'moves' | 'triggers' | 'audits', item: string): void {
+    this.counts[heading] = { ...this.counts[heading], [item]: this.of(heading, item) + 1 };
+  }
+
+  of(heading: string, item: string): number {
+    return this.counts[heading]?.[item] ?? 0;
+  }
+}
+
+/** A search that could make one of these moves, but has not, is partial. */
+const mainMoves: readonly (readonly [Move['do'], string])[] = [
+  ['fault', 'single faults'],
+  ['leave', 'overlapping outages'],
+  ['hold', 'delayed messages'],
+  ['damage', 'damaged replicas'],
+  ['crash-at-site', 'crashes at file operations'],
+];
+
+export function coverageOf(search: Search, abilities: Abilities): SearchCoverage {
+  const { tally, sites, generation } = search;
+  const history = search.soFar();
+  const operations = loadOperations(history);
+  const successes = operations.filter(isOk).length;
+  const faults = history.faults.filter(({ nemesis }) => nemesis !== hookFault);
+  const hooks = history.events.filter(({ name }) => name === hookOutcomeNote).map(({ data }) => data as HookOutcome);
+  const { tried, seen } = sites.ledger.coverage();
+  const untriedMoves = abilities.moves.filter((move) => tally.of('moves', move) === 0);
+  return {
+    counts: {
+      operations: { succeeded: successes, 'did not': operations.length - successes },
+      ...tally.counts,
+      moves: { ...tally.counts.moves, ...Object.fromEntries(untriedMoves.map((move) => [move, 0])) },
+      faults: countEach(faults.filter(({ skipped }) => skipped === undefined).map(({ nemesis }) => nemesis)),
+      // A crash site that did not come is counted as untried.
+      'not possible': countEach(
+        faults
+          .filter(({ skipped, nemesis }) => skipped !== undefined && nemesis !== 'crash-point')
+          .map(({ nemesis }) => nemesis),
+      ),
+      hooks: countEach(hooks.map(({ action, type }) => (type === 'ok' ? `\`${action}\`` : 'that did not succeed'))),
+      'crash sites':
+        seen === 0 ? {} : { tried, seen, ...(sites.lateStarts > 0 && { 'starts traced late': sites.lateStarts }) },
+      seen: reportsLeaders(history) ? { 'leader changes': takeoversOf(history).length } : {},
+    },
+    goals: Object.fromEntries([...goalsOfMoves(search, abilities), ...goalsOfReads(search), ...goalsOfHooks(hooks)]),
+    remarks: [
+      ...(sites.watched.size > 0 && seen === 0 ? [`no crash site, because ${describeNoFiles(search)}`] : []),
+      ...(generation.replicas?.unpromised ?? []),
+    ],
+  };
+}
+
+type Goal = readonly [missed: string, isReached: boolean];
+
+function goalsOfMoves({ tally, sites, cluster, generation }: Search, abilities: Abilities): Goal[] {
+  const obstacles: Partial<Record<Move['do'], string | undefined>> = {
+    ...(generation.replicas && { leave: cluster.cannot.get('cut'), hold: cluster.cannot.get('hold') }),
+    ...(abilities.moves.includes('crash-at-site') && { 'crash-at-site': cluster.cannot.get('crash-point') }),
+  };
+  const goals = mainMoves
+    .filter(([move]) => abilities.moves.includes(move) || obstacles[move] !== undefined)
+    .map(
+      ([move, name]): Goal => [
+        `no round of ${name} (${obstacles[move] ?? 'search for longer'})`,
+        tally.of('moves', move) > 0,
+      ],
+    );
+  const { tried, seen } = sites.ledger.coverage();
+  if (seen > 0) goals.push(['no crash site came while it was waited for (search for longer)', tried > 0]);
+  return goals;
+}
+
+const goalsOfReads = ({ generation, readUntil, tally }: Search): Goal[] =>
+  (generation.replicas?.readers ?? []).flatMap((node): Goal[] => [
+    [`no read reached ${node}`, readUntil.has(node)],
+    [`${node} did not answer the last audit`, !tally.unanswered.includes(node)],
+  ]);
+
+const goalsOfHooks = (calls: readonly HookOutcome[]): Goal[] =>
+  groupsOf(calls, ({ action }) => action).map((same) => [
+    describeFailedHook(same[0].action),
+    same.some(({ type }) => type === 'ok'),
+  ]);
+
+export const describeFailedHook = (action: string): string => `the hook \`${action}\` never succeeded`;
+
+const countEach = (items: readonly string[]): Record<string, number> =>
+  Object.fromEntries(groupsOf(items, (item) => item).map((same) => [same[0], same.length]));

@@ -1,0 +1,181 @@
+/** The kinds of round. Each makes some orders of steps more likely than a free drawing would. */
+
+import type { Ending, Move, Role } from '../../../harness/core/search/round.ts';
+import type { Abilities } from '../abilities.ts';
+import { after, type Draft, onceServed, type Palette, requests } from './palette.ts';
+
+export interface RoundKind {
+  /** A plural in plain words. */
+  readonly name: string;
+  /** Its share of the rounds of a long run. */
+  readonly weight: number;
+  /** Its share of the short trials, and its number of rounds in one. */
+  readonly trials: { readonly weight: number; readonly rounds: number };
+  /** The rates of its load, as multiples of the usual one. */
+  readonly rates: readonly number[];
+  /** The share of its rounds with hooks in the background. */
+  readonly hookShare: number;
+  /** Its endings, if the nodes elect a leader. */
+  readonly endings: readonly Ending[];
+  isPossible(abilities: Abilities): boolean;
+  /** @param turn counts the rounds of this kind, from a random start */
+  draw(palette: Palette, turn: number): Draft[];
+}
+
+const silence = after(0, 'all', { do: 'silence' });
+const allReturn = (delayMs: number): Draft => after(delayMs, 'all', { do: 'return' });
+
+const repeat = (count: number, draw: () => Draft[]): Draft[] => Array.from({ length: count }, draw).flat();
+
+const sometimes = ({ random }: Palette, share: number, ...drafts: Draft[]): Draft[] =>
+  random.chance(share) ? drafts : [];
+
+/** On slow links, more messages are in flight at any moment. None of these delays disturbs a leader. */
+const slowLinks = ({ between }: Palette): Draft =>
+  after(0, 'all', { do: 'slow', byMs: Math.ceil(between(1 / 50, 1 / 20)) });
+
+export const singleFaults: RoundKind = {
+  name: 'single faults',
+  weight: 4,
+  trials: { weight: 1, rounds: 2 },
+  rates: [1],
+  hookShare: 0.75,
+  endings: ['read'],
+  isPossible: ({ moves }) => moves.includes('fault'),
+  draw(palette, turn) {
+    const { abilities, random } = palette;
+    const { kind, choice, restarts } = itemAt(abilities.faults, turn);
+    const move: Move = { do: 'fault', kind, choice };
+    const length = random.pick([0.1, 0.5, 1.5, 2.5]) * abilities.reactsWithinMs;
+    // New work could wake a service that is stuck.
+    const isSilent = random.chance(0.4);
+    return [
+      after(random.int(300, 1500), 'any', move),
+      ...(isSilent ? [silence] : []),
+      allReturn(Math.round(length)),
+      ...sometimes(palette, restarts ? 0.25 : 0, after(random.int(0, 100), 'any', move), allReturn(0)),
+      ...(isSilent ? [] : [{ ...silence, delayMs: random.int(0, 500) }]),
+    ];
+  },
+};
+
+/** Any trigger, role and move. */
+const mixedFaults: RoundKind = {
+  name: 'mixed faults',
+  weight: 5,
+  trials: { weight: 16, rounds: 1 },
+  rates: [0, 0, 0, 0.03, 0.1, 0.5],
+  hookShare: 0.15,
+  endings: ['each-leads', 'each-leads', 'each-leaves'],
+  isPossible: ({ moves }) => moves.includes('leave'),
+  draw: (palette) => [
+    ...sometimes(palette, 0.3, slowLinks(palette)),
+    after(0, 'leader', requests(palette.random)),
+    ...repeat(palette.random.int(3, 8), () => [palette.anyStep(), ...palette.followUps()]),
+  ],
+};
+
+/** The next node leaves before the last has caught up, so each bare majority must carry the data alone. */
+const overlappingOutages: RoundKind = {
+  name: 'overlapping outages',
+  weight: 3,
+  trials: { weight: 4, rounds: 1 },
+  rates: [0.1, 0.3, 1],
+  hookShare: 0.5,
+  endings: ['read', 'each-leads'],
+  isPossible: ({ moves }) => moves.includes('leave'),
+  draw(palette) {
+    const { random, upTo, between, way } = palette;
+    const leave = (): Move => ({ do: 'leave', by: way(), othersReturn: false });
+    const oneReturns = (delayMs: number): Draft => after(delayMs, 'longest-away', { do: 'return' });
+    // Their logs end at the same entry. They mostly stay away until the leader has given them up.
+    const leaveTogether = (): Draft[] => [
+      allReturn(0),
+      onceServed(between(0, 0.5), 'followers', leave()),
+      oneReturns(between(0.5, 2)),
+    ];
+    return repeat(random.int(2, 5), () => [
+      ...sometimes(palette, 0.5, onceServed(0, 'leader', requests(random)), ...leaveTogether()),
+      onceServed(upTo(0.5), random.chance(0.85) ? 'leader' : 'any', leave()),
+      ...palette.followUps(),
+      oneReturns(upTo(2)),
+    ]);
+  },
+};
+
+/** A node is left behind with messages in flight, and gets them after the others have gone on. */
+const delayedMessages: RoundKind = {
+  name: 'delayed messages',
+  weight: 2,
+  trials: { weight: 2, rounds: 1 },
+  rates: [0.3, 1],
+  hookShare: 0.25,
+  endings: ['read'],
+  isPossible: ({ moves }) => moves.includes('hold'),
+  draw: (palette) => [
+    ...sometimes(palette, 0.85, slowLinks(palette)),
+    ...repeat(palette.random.int(2, 5), () => [
+      onceServed(palette.between(0, 1 / 3), palette.random.chance(0.9) ? 'leader' : 'any', { do: 'hold' }),
+      ...sometimes(palette, 0.85, after(palette.upTo(0.1), 'same', { do: 'leave', by: 'pause', othersReturn: false })),
+      onceServed(0, 'all', { do: 'return' }),
+    ]),
+  ],
+};
+
+/** The first round only finds sites. Hooks in the background would make their file operations pass for those of the load. */
+const crashesAtSites: RoundKind = {
+  name: 'crashes at file operations',
+  weight: 7,
+  trials: { weight: 1, rounds: 5 },
+  rates: [1],
+  hookShare: 0,
+  endings: ['read'],
+  isPossible: ({ moves }) => moves.includes('crash-at-site'),
+  draw: () => [after(0, 'any', { do: 'crash-at-site' })],
+};
+
+/** An outage lasts until periodic work comes due, attempts to connect run out, and a failure detector gives the node up. */
+export const longOutages: RoundKind = {
+  name: 'long outages',
+  weight: 1,
+  trials: { weight: 1, rounds: 1 },
+  rates: [0.3],
+  hookShare: 0.5,
+  endings: ['each-leads'],
+  isPossible: ({ moves, hasBackends }) => hasBackends || moves.includes('leave'),
+  draw({ abilities, random, way, between }, turn) {
+    const role = abilities.hasBackends ? 'backend' : random.pick<Role>(['leader', 'follower', 'followers']);
+    const leave = after(1000, role, { do: 'leave', by: abilities.hasBackends ? 'kill' : way(), othersReturn: false });
+    const length = Math.max(random.int(12_000, 20_000), between(3, 6));
+    // An idle worker waits in another call than a busy one.
+    const start =
+      turn % 2 === 0 ? [silence, leave] : [leave, { ...silence, delayMs: abilities.hasBackends ? 0 : between(0, 4) }];
+    return [...start, allReturn(length)];
+  },
+};
+
+const damagedReplicas: RoundKind = {
+  name: 'damaged replicas',
+  weight: 4,
+  trials: { weight: 8, rounds: 1 },
+  rates: [0.3, 1],
+  hookShare: 0.5,
+  endings: ['each-leads'],
+  isPossible: ({ moves }) => moves.includes('damage'),
+  draw: ({ abilities, between }, turn) => [
+    onceServed(between(0.5, 2), 'any', { do: 'damage', by: itemAt(abilities.damages, turn) }),
+  ],
+};
+
+/** In the order of their first turn. A single fault is the easiest to understand. */
+export const roundKinds = [
+  singleFaults,
+  mixedFaults,
+  crashesAtSites,
+  delayedMessages,
+  overlappingOutages,
+  damagedReplicas,
+  longOutages,
+];
+
+const itemAt = <Item>(items: readonly Item[], turn: number): Item => items[turn % items.length] as Item;

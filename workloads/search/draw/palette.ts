@@ -1,0 +1,147 @@
+/**
+ * The part of all triggers, roles and moves that one round may use. With few of them, the same step comes several times in a row, and
+ * one fault does not hide the bug that another would show (swarm testing, Groce et al. 2012).
+ */
+
+import type { SiteCall } from '../../../harness/core/faults/crash-sites.ts';
+import type { Move, Role, Step, Trigger } from '../../../harness/core/search/round.ts';
+import type { Random } from '../../../harness/core/util/random.ts';
+import type { Abilities } from '../abilities.ts';
+import { fewOf, someOf, timeUpTo, type Weights } from '../draws.ts';
+
+/** A step without its stream. */
+export type Draft = Omit<Step, 'stream'>;
+
+export interface Palette {
+  readonly abilities: Abilities;
+  readonly random: Random;
+  /** A time up to this many times `reactsWithin`, from a logarithmic scale. */
+  upTo(reactions: number): number;
+  /** A time from this range, in times `reactsWithin`. */
+  between(least: number, most: number): number;
+  /** The nemesis by which a node leaves. */
+  way(): string;
+  anyStep(): Draft;
+  /** What happens at a node just after a step has hit it: mostly requests or hooks that it can no longer finish. */
+  followUps(): Draft[];
+}
+
+const triggerWeights: Weights<Trigger['on']> = { acknowledgement: 6, leader: 3, time: 2, file: 1, line: 1, message: 1 };
+const roleWeights: Weights<Role> = { leader: 6, cause: 2, follower: 1, any: 1, 'last-returned': 1 };
+/** These come between the outages. */
+const moveWeights = {
+  stall: 3,
+  'restart-without': 2,
+  hook: 2,
+  send: 2,
+  restart: 1,
+  return: 1,
+  cut: 1,
+  hold: 1,
+  silence: 1,
+  'change-members': 1,
+} satisfies Weights<Move['do']>;
+
+const shares = {
+  /** Only a node that is cut off goes on by itself, and a restart clears what is wrong in memory. */
+  onlyPartitions: 0.6,
+  outages: 0.6,
+  othersReturn: 0.85,
+  atOnce: 0.5,
+};
+const mostRequests = 16;
+
+export const after = (delayMs: number, role: Role, move: Move): Draft => ({
+  trigger: { on: 'time' },
+  delayMs,
+  role,
+  move,
+});
+
+export const onceServed = (delayMs: number, role: Role, move: Move): Draft => ({
+  ...after(delayMs, role, move),
+  trigger: { on: 'acknowledgement' },
+});
+
+export function drawPalette(abilities: Abilities, random: Random): Palette {
+  const triggers = fewOf(random, triggerWeights, (on) => abilities.triggers.includes(on));
+  const roles = fewOf(random, roleWeights);
+  const moves = fewOf(random, moveWeights, (move) => abilities.moves.includes(move));
+  const outageShare = random.pick([shares.outages, shares.outages, 1]);
+  const otherWays = random.chance(shares.onlyPartitions) ? [] : someOf(random, ['pause', ...abilities.crashes]);
+  const ways = ['partition', ...otherWays];
+  const followUpShares = {
+    requests: random.pick([0, 0.5, 1, 1]),
+    hook: abilities.hooks.length > 0 ? random.pick([0, 0, 0.5]) : 0,
+    members: abilities.moves.includes('change-members') ? random.pick([0, 0, 0, 0.5]) : 0,
+  };
+  const inMs = (reactions: number): number => Math.round(10 * reactions * abilities.reactsWithinMs) / 10;
+
+  const palette: Palette = {
+    abilities,
+    random,
+    upTo: (reactions) => timeUpTo(random, 10 * inMs(reactions)) / 10,
+    between: (least, most) => inMs(least + (most - least) * random.unit()),
+    way: () => random.pick(ways),
+    anyStep() {
+      const trigger = drawTrigger(random, random.pick(triggers));
+      const lag = random.chance(shares.atOnce) ? 0 : palette.upTo(0.1);
+      const delayMs = trigger.on === 'time' ? palette.upTo(4) : lag;
+      if (!random.chance(outageShare)) return { trigger, delayMs, ...drawMove(palette, random.pick(moves)) };
+      const move: Move = { do: 'leave', by: palette.way(), othersReturn: random.chance(shares.othersReturn) };
+      return { trigger, delayMs, role: random.pick(roles), move };
+    },
+    followUps() {
+      const drafts: Draft[] = [];
+      if (random.chance(followUpShares.requests)) drafts.push(after(0, 'same', requests(random)));
+      if (random.chance(followUpShares.members)) drafts.push(after(0, 'same', { do: 'change-members' }));
+      if (random.chance(followUpShares.hook)) drafts.push(after(palette.upTo(0.5), 'same', anyHook(palette)));
+      return drafts;
+    },
+  };
+  return palette;
+}
+
+export const requests = (random: Random): Move => ({
+  do: 'send',
+  what: 'requests',
+  count: random.int(1, mostRequests),
+});
+
+export const anyHook = ({ abilities, random }: Palette): Move => ({ do: 'hook', name: random.pick(abilities.hooks) });
+
+function drawTrigger(random: Random, on: Trigger['on']): Trigger {
+  if (on === 'message') return { on, nth: random.int(1, 12) };
+  if (on !== 'file') return { on };
+  const calls = random.pick<SiteCall[]>([['sync'], ['sync'], ['write'], ['create', 'rename', 'remove', 'truncate']]);
+  return { on, calls, nth: random.int(1, calls.length === 1 ? 12 : 3) };
+}
+
+function drawMove(palette: Palette, name: keyof typeof moveWeights): Pick<Step, 'role' | 'move'> {
+  const { abilities, random } = palette;
+  const anyRole = random.pick<Role>(['leader', 'follower', 'cause']);
+  switch (name) {
+    case 'restart':
+      return {
+        role: random.pick<Role>([anyRole, anyRole, 'all']),
+        move: { do: name, by: random.pick(abilities.crashes) },
+      };
+    case 'restart-without':
+      return { role: 'leader', move: { do: name, by: random.pick(abilities.crashes) } };
+    case 'return':
+      return { role: random.pick<Role>(['longest-away', 'all']), move: { do: name } };
+    case 'cut':
+      return { role: anyRole, move: { do: name, what: random.pick(['deaf', 'mute', 'link'] as const) } };
+    case 'stall':
+      return { role: random.pick<Role>(['follower', anyRole]), move: { do: name } };
+    case 'hook':
+      return { role: random.pick<Role>(['leader', anyRole]), move: anyHook(palette) };
+    case 'send':
+      return { role: 'leader', move: requests(random) };
+    case 'change-members':
+      return { role: 'leader', move: { do: name } };
+    case 'hold':
+    case 'silence':
+      return { role: anyRole, move: { do: name } };
+  }
+}

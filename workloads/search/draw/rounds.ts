@@ -1,0 +1,81 @@
+/** The generator. Its rounds depend only on the abilities and the seed, and never on how earlier rounds went. */
+
+import type { Round } from '../../../harness/core/search/round.ts';
+import type { Random } from '../../../harness/core/util/random.ts';
+import type { Abilities } from '../abilities.ts';
+import { weighted } from '../draws.ts';
+import { burst } from '../load.ts';
+import { longOutages, type RoundKind, roundKinds, singleFaults } from './kinds.ts';
+import { after, drawPalette } from './palette.ts';
+
+/** Short trials shrink, but some bugs need an old cluster. */
+const longTrials = { share: 0.03, rounds: [4, 12] } as const;
+/** With lasting faults, the other kinds have this many rounds each before the first of those. */
+const turnsBeforeLastingFaults = 2;
+const hookIntervalsMs = [100, 300, 1000];
+
+export const possibleKinds = (abilities: Abilities): RoundKind[] =>
+  roundKinds.filter((kind) => kind.isPossible(abilities));
+
+/** The kinds with which a long run begins. A run of the default length plays at least these. */
+export function firstKinds(abilities: Abilities): RoundKind[] {
+  const kinds = possibleKinds(abilities);
+  if (!abilities.hasLastingFaults) return kinds;
+  const others = kinds.filter((kind) => kind !== singleFaults && kind !== longOutages);
+  return [...Array.from({ length: turnsBeforeLastingFaults }, () => others).flat(), ...kinds];
+}
+
+/** The endless rounds of a long run: a burst, each kind once, and then each by its weight. */
+export function* drawRounds(abilities: Abilities, random: Random, burstMs: number): IterableIterator<Round> {
+  const drawRound = createDrawer(abilities, random);
+  yield drawBurst(abilities, random, burstMs);
+  yield* firstKinds(abilities).map(drawRound);
+  const cycle = weighted(possibleKinds(abilities), ({ weight }) => weight);
+  for (;;) yield* cycle.length === 0 ? [drawBurst(abilities, random, burstMs)] : random.shuffle(cycle).map(drawRound);
+}
+
+/** The rounds of one trial on a fresh cluster. */
+export function drawTrial(abilities: Abilities, random: Random, burstMs: number): Round[] {
+  const drawRound = createDrawer(abilities, random);
+  const kinds = weighted(possibleKinds(abilities), ({ trials }) => trials.weight);
+  if (kinds.length === 0) return [drawBurst(abilities, random, burstMs)];
+  if (random.chance(longTrials.share)) {
+    const rounds = Array.from({ length: random.int(...longTrials.rounds) }, () => drawRound(random.pick(kinds)));
+    return [drawBurst(abilities, random, burstMs), ...rounds];
+  }
+  const kind = random.pick(kinds);
+  return Array.from({ length: kind.trials.rounds }, () => drawRound(kind));
+}
+
+function createDrawer(given: Abilities, random: Random): (kind: RoundKind) => Round {
+  const abilities = { ...given, faults: random.shuffle(given.faults) };
+  const turns = new Map<RoundKind, number>();
+  return (kind) => {
+    const turn = turns.get(kind) ?? drawStream(random);
+    turns.set(kind, turn + 1);
+    const drafts = kind.draw(drawPalette(abilities, random), turn);
+    return {
+      kind: kind.name,
+      stream: drawStream(random),
+      rate: Math.ceil(random.pick(kind.rates) * abilities.rate),
+      ...drawHooks(abilities, random, kind.hookShare),
+      steps: drafts.map((draft) => ({ stream: drawStream(random), ...draft })),
+      ending: abilities.electsLeader ? random.pick(kind.endings) : 'read',
+    };
+  };
+}
+
+/** Compactions and full buffers need many operations without a restart. */
+const drawBurst = (abilities: Abilities, random: Random, lengthMs: number): Round => ({
+  kind: 'load without faults',
+  stream: drawStream(random),
+  rate: burst.speedUp * abilities.rate,
+  ...drawHooks(abilities, random, singleFaults.hookShare),
+  steps: [{ stream: drawStream(random), ...after(lengthMs, 'all', { do: 'silence' }) }],
+  ending: 'read',
+});
+
+const drawHooks = (abilities: Abilities, random: Random, share: number): Pick<Round, 'hooksEveryMs'> =>
+  abilities.hasBackgroundHooks && random.chance(share) ? { hooksEveryMs: random.pick(hookIntervalsMs) } : {};
+
+const drawStream = (random: Random): number => random.int(0, 999_999_999);

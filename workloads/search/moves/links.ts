@@ -1,0 +1,75 @@
+/** The moves that drop or delay some of the messages between nodes. */
+
+import type { NodeId } from '../../../harness/core/model/types.ts';
+import { whileReading } from '../load.ts';
+import { type MoveContext, type MoveOf, presentNodes, without } from '../play/state.ts';
+import { nameOf } from '../play/words.ts';
+
+const slices = 16;
+const maxEarlySlices = 4;
+/** In parts of `reactsWithin`. All slices together must take less than the node needs to notice its isolation. */
+const times = { betweenSlices: 1 / 60, longestSlice: 1 / 5 };
+
+export async function cutLinks(context: MoveContext, { what }: MoveOf<'cut'>): Promise<void> {
+  const { round, search, random, tell } = context;
+  const node = undisturbedNode(context);
+  const [other] = random.shuffle(without(presentNodes(round), [node]));
+  if (node === undefined || other === undefined) return;
+  const isLink = what === 'link';
+  const fault = await search.tryInject(
+    'partition',
+    isLink ? { between: [node, other] } : { shape: 'one-way', node, direction: what },
+  );
+  if (fault === undefined) return;
+  const messages = { deaf: `to ${node}`, mute: `from ${node}`, link: `between ${node} and ${other}` }[what];
+  tell(`all messages ${messages} are dropped`);
+  const end = `messages ${messages} arrive again`;
+  round.disruptions.add({ kind: 'links', nemesis: 'partition', nodes: [node], end, heal: fault.heal });
+}
+
+export async function stallConnections(context: MoveContext): Promise<void> {
+  const { round, search, tell } = context;
+  const target = undisturbedNode(context);
+  if (target === undefined) return;
+  const fault = await search.tryInject('stall', { target });
+  if (fault === undefined) return;
+  tell(`the open connections to ${nameOf(search, [target])} stall, while new ones work`);
+  const end = `${target} gets the old messages`;
+  round.disruptions.add({ kind: 'links', nemesis: 'stall', nodes: [target], end, heal: fault.heal });
+}
+
+export async function holdMessages(context: MoveContext): Promise<void> {
+  const { round, search, random, tell } = context;
+  const { replicas, reactsWithin } = search.generation;
+  const target = undisturbedNode(context);
+  if (target === undefined || replicas === undefined) return;
+  const interval = times.betweenSlices * reactsWithin;
+  const options = {
+    target,
+    slices,
+    earlySlices: random.int(0, maxEarlySlices),
+    everyMs: Math.ceil(interval / 1e6),
+    sliceMs: Math.ceil((times.longestSlice * reactsWithin) / 1e6),
+  };
+  const reader = replicas.readers.includes(target) ? target : random.pick(replicas.readers);
+  const readers = search.allServeReads ? replicas.readers : [reader];
+  const drip = await whileReading(search, replicas, readers, interval, () => search.tryInject('drip', options));
+  if (drip === undefined) return;
+  tell(`all messages to ${nameOf(search, [target])} are held`);
+  round.disruptions.add({
+    kind: 'outage',
+    nemesis: 'drip',
+    nodes: [target],
+    end: `${target} gets the held messages in slices, between reads`,
+    heal: () => whileReading(search, replicas, [reader], interval, drip.heal),
+  });
+}
+
+export async function slowDown({ round, search, tell }: MoveContext, { byMs }: MoveOf<'slow'>): Promise<void> {
+  if (round.slowLinks !== undefined) return;
+  round.slowLinks = await search.tryInject('slow', { target: 'all', meanMs: byMs, jitterMs: 0 });
+  if (round.slowLinks !== undefined) tell(`all links become slower by ${byMs} ms`);
+}
+
+const undisturbedNode = ({ round, nodes }: MoveContext): NodeId | undefined =>
+  nodes.find((node) => round.disruptions.at(node).length === 0);

@@ -1,0 +1,58 @@
+/** Changes of membership. At most one node is out at a time, and it is back at the end of its round. */
+
+import type { NodeId } from '../../../harness/core/model/types.ts';
+import { stepNote } from '../../../harness/core/search/round.ts';
+import { awaitWrite } from '../play/serving.ts';
+import { type MoveContext, type RoundState, replicaNodes, without } from '../play/state.ts';
+import { nameOf } from '../play/words.ts';
+
+const membership = 'membership';
+const joinAttempts = 3;
+
+export function changeMembers(context: MoveContext): void {
+  const {
+    round,
+    search,
+    nodes: [node],
+    random,
+    tell,
+  } = context;
+  const { removal, openHooks } = round;
+  if (node === undefined || !search.generation.replicas?.hooks?.includes('leave') || openHooks.has(membership)) return;
+  // A second change could overtake one whose outcome is unknown.
+  if (removal !== undefined && (!removal.isCertain || removal.node === node)) return;
+  const all = replicaNodes(search);
+  const other = removal?.node ?? random.pick(without(all, [node, search.leaders.among(all)]));
+  tell(`${nameOf(search, [node])} is asked to ${removal === undefined ? `remove ${other}` : `add ${other} again`}`);
+  openHooks.add(membership);
+  const change = removal === undefined ? remove(round, node, other) : add(round, node, other);
+  round.load.track(change.finally(() => openHooks.delete(membership)));
+}
+
+async function remove(round: RoundState, node: NodeId, leaver: NodeId): Promise<void> {
+  round.removal = { node: leaver, isCertain: false };
+  round.search.onceRemoved.add(leaver);
+  const { type } = await round.search.hook({ action: 'leave', node, input: leaver });
+  round.removal = { node: leaver, isCertain: type === 'ok' };
+}
+
+async function add(round: RoundState, node: NodeId, joiner: NodeId): Promise<void> {
+  await round.search.cluster.restart([joiner]);
+  const { type } = await round.search.hook({ action: 'join', node, input: joiner });
+  if (type === 'ok') round.removal = undefined;
+  if (type === 'info') round.removal = { node: joiner, isCertain: false };
+}
+
+/** Asks the leader to add the node that may have been removed. Resolves to whether none is out. */
+export async function rejoin(round: RoundState): Promise<boolean> {
+  const { search } = round;
+  for (let attempt = 0; round.removal !== undefined && attempt < joinAttempts; attempt++) {
+    const joiner = round.removal.node;
+    if (attempt === 0) search.note(stepNote, `The leader is asked to add ${joiner} again.`);
+    else await search.sleep(search.generation.reactsWithin);
+    const write = await awaitWrite(round);
+    const leader = search.leaders.among(replicaNodes(search)) ?? write?.node;
+    if (leader !== undefined) await add(round, leader, joiner);
+  }
+  return round.removal === undefined;
+}

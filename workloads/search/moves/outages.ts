@@ -1,0 +1,133 @@
+/** The moves that take nodes away, and bring them back. */
+
+import type { JsonObject, NodeId } from '../../../harness/core/model/types.ts';
+import { aimedAt, canInject } from '../faults.ts';
+import type { Disruption } from '../play/disruptions.ts';
+import { surplusOf } from '../play/roles.ts';
+import {
+  type MoveContext,
+  type MoveOf,
+  majorityOf,
+  presentNodes,
+  type RoundState,
+  replicaNodes,
+  without,
+} from '../play/state.ts';
+import { describeEnds, describeLeaving, inWords } from '../play/words.ts';
+
+/** The share of partitions that leave a node its own minority, if there are enough nodes for that. */
+const withCompanionsShare = 0.4;
+
+export async function leave(context: MoveContext, move: MoveOf<'leave'>): Promise<void> {
+  const { round, search, tell } = context;
+  const { disruptions } = round;
+  const by = allowedWay(context, move.by);
+  const chosen = context.nodes.filter((node) => canLeave(round, node, by));
+  if (chosen.length === 0) return;
+  const companions = by === 'partition' && chosen.length === 1 ? companionsOf(context) : [];
+  const nodes = [...chosen, ...companions];
+  const returning = without(surplusOf(search, [...without(disruptions.away, nodes), ...nodes]), nodes);
+  const isOver = (one: Disruption): boolean =>
+    one.kind === 'links' || one.nodes.some((node) => returning.includes(node));
+  const ending = move.othersReturn ? disruptions.active.filter(isOver) : [];
+  const leaving = `${describeLeaving(search, nodes, by)}${companions.length > 0 ? ' together' : ''}`;
+  tell(ending.length === 0 ? leaving : `${leaving}, and ${describeEnds(ending)}`);
+  await (companions.length > 0 ? cutOff(round, nodes) : takeAway(round, nodes, by));
+  // The next step may need the node that has left before it notices, so it does not wait for a restart.
+  round.load.track(disruptions.end(ending));
+}
+
+export async function bringBack({ round, step, nodes, tell }: MoveContext): Promise<void> {
+  const ending = round.disruptions.active.filter(
+    (one) => step.role === 'all' || one.nodes.some((node) => nodes.includes(node)),
+  );
+  if (ending.length === 0) return;
+  tell(describeEnds(ending));
+  await endDisruptions(round, ending);
+}
+
+export async function restart(context: MoveContext, move: MoveOf<'restart'>): Promise<void> {
+  const { round, search, tell } = context;
+  const by = allowedWay(context, move.by);
+  const nodes = context.nodes.filter((node) => canLeave(round, node, by));
+  if (nodes.length === 0 || !isCrash(by)) return;
+  tell(`${describeLeaving(search, nodes, by)}, and ${nodes.length === 1 ? 'starts' : 'start'} again`);
+  await endDisruptions(round, await takeAway(round, nodes, by));
+}
+
+export async function restartWithout(context: MoveContext, move: MoveOf<'restart-without'>): Promise<void> {
+  const {
+    round,
+    search,
+    nodes: [last],
+    tell,
+  } = context;
+  const by = allowedWay(context, move.by);
+  const nodes = replicaNodes(search).filter((node) => canLeave(round, node, by));
+  if (last === undefined || !nodes.includes(last) || !isCrash(by)) return;
+  tell(`${describeLeaving(search, nodes, by)}, and all nodes but ${last} return`);
+  const crashes = await takeAway(round, nodes, by);
+  const staying = crashes.find((crash) => crash.nodes.includes(last));
+  await endDisruptions(
+    round,
+    round.disruptions.active.filter((one) => one !== staying),
+  );
+}
+
+/** Cuts the nodes off from the others, but not from each other. */
+export const cutOff = (round: RoundState, side: readonly NodeId[]): Promise<Disruption[]> =>
+  beginOutage(round, side, 'partition', { side });
+
+async function takeAway(round: RoundState, nodes: readonly NodeId[], by: string): Promise<Disruption[]> {
+  const outages = await Promise.all(nodes.map((node) => beginOutage(round, [node], by, aimedAt(by, node))));
+  return outages.flat();
+}
+
+async function beginOutage(
+  { search, disruptions }: RoundState,
+  nodes: readonly NodeId[],
+  nemesis: string,
+  options: JsonObject,
+): Promise<Disruption[]> {
+  const fault = await search.tryInject(nemesis, options);
+  if (fault === undefined) return [];
+  if (nemesis !== 'partition') nodes.forEach(search.leaders.forget);
+  const end = `${inWords(nodes)} ${nodes.length === 1 ? 'returns' : 'return'}`;
+  const outage: Disruption = { kind: 'outage', nemesis, nodes, end, heal: fault.heal };
+  disruptions.add(outage);
+  return [outage];
+}
+
+/** A node may not become ready without a majority, so the steps do not wait for it then. */
+async function endDisruptions(round: RoundState, ending: readonly Disruption[]): Promise<void> {
+  const { search, disruptions, load } = round;
+  const healing = disruptions.end(ending);
+  if (disruptions.active.length === 0) return healing;
+  load.track(healing);
+  await Promise.race([healing, search.sleep(2 * search.generation.reactsWithin)]);
+}
+
+const isCrash = (nemesis: string): boolean => nemesis === 'kill' || nemesis === 'power';
+
+/** A process takes one fault at a time, and the next only when it is back. */
+function canLeave({ disruptions }: RoundState, node: NodeId, by: string): boolean {
+  if (by === 'partition')
+    return !disruptions.away.includes(node) && !disruptions.at(node).some(({ nemesis }) => isCrash(nemesis));
+  return disruptions.at(node).every(({ nemesis }) => nemesis !== 'pause' && !isCrash(nemesis));
+}
+
+/** The nearest way that is allowed now. The promises may have changed since the step was stored, or may depend on earlier faults. */
+function allowedWay({ search, step }: MoveContext, by: string): string {
+  if (!isCrash(by) || step.role === 'backend') return by;
+  const crashes = search.generation.replicas?.crashes() ?? [];
+  // The simulator tears unsynced writes, which a crash at a file operation always has.
+  const wouldTear = step.trigger.on === 'file' && search.cluster.world === 'sim' && !crashes.includes('torn-write');
+  const candidates = wouldTear ? ['kill'] : [by, 'kill'];
+  return candidates.find((crash) => crashes.includes(crash) && canInject(search, crash)) ?? 'pause';
+}
+
+function companionsOf({ round, search, nodes, random }: MoveContext): NodeId[] {
+  if (!random.chance(withCompanionsShare)) return [];
+  const others = without(presentNodes(round), nodes).filter((node) => canLeave(round, node, 'partition'));
+  return random.shuffle(others).slice(0, Math.max(0, replicaNodes(search).length - majorityOf(search) - 1));
+}

@@ -1,0 +1,35 @@
+/** The moves that choose their nodes by themselves. */
+
+import { hookFault } from '../../../harness/core/model/steps.ts';
+import type { MoveContext, MoveOf } from '../play/state.ts';
+import { crashAtSite, whyNoCrashSite } from './crash-sites.ts';
+
+export async function injectOwnFault(
+  { round, search, tell }: MoveContext,
+  { kind, choice }: MoveOf<'fault'>,
+): Promise<void> {
+  const { generation, soFar } = search;
+  // The promises cover one of these only while all is well.
+  await round.disruptions.end(round.disruptions.active);
+  const before = soFar().faults.length;
+  const fault = await generation.faults.filter((one) => one.kind === kind)[choice]?.inject();
+  const injected = soFar()
+    .faults.slice(before)
+    .filter(({ nemesis, skipped }) => skipped === undefined && nemesis !== hookFault);
+  if (injected.length > 0) tell(`one fault begins (${kind}): ${injected.map(({ what }) => what).join('; ')}`);
+  if (fault !== undefined)
+    round.disruptions.add({ kind: 'own', nemesis: kind, nodes: [], end: 'that fault ends', heal: fault.heal });
+}
+
+export async function crashAtNextSite({ search, random, tell }: MoveContext): Promise<void> {
+  if (whyNoCrashSite(search, search.sites) !== undefined) return;
+  await crashAtSite(search.sites, {
+    ...search,
+    faultRandom: random,
+    leaderAmong: async (nodes) => search.leaders.among(nodes),
+    allServe: () => search.allServeReads || search.generation.replicas === undefined,
+    underLoad: (work) => work(),
+    tellCrash: (what) => tell(`there is a crash at a file operation: ${what}`),
+    tellPlainKill: (target) => tell(`there is a plain kill of ${target}, because no crash site came`),
+  });
+}

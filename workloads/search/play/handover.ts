@@ -1,0 +1,53 @@
+/** Tries to make a node lead. No promise says that it can, so failing to is no violation. */
+
+import type { Nanos, NodeId } from '../../../harness/core/model/types.ts';
+import { stepNote } from '../../../harness/core/search/round.ts';
+import { cutOff } from '../moves/outages.ts';
+import { awaitWrite } from './serving.ts';
+import { majorityOf, type RoundState, replicaNodes, type Search, without } from './state.ts';
+import { describeLeaving, nameOf } from './words.ts';
+
+/** Resolves to whether it leads. All faults must have been healed. */
+export async function makeLead(round: RoundState, node: NodeId): Promise<boolean> {
+  const { search } = round;
+  const { leaders, generation } = search;
+  const ways = generation.replicas?.hooks?.includes('transfer')
+    ? [askToHandOver, leaveOnlyItCurrent]
+    : [leaveOnlyItCurrent];
+  const leaderNow = (): Promise<NodeId | undefined> => leaders.awaitAmong(replicaNodes(search), electionTime(search));
+  for (const way of ways) {
+    const leader = await leaderNow();
+    if (leader === node) return true;
+    if (leader !== undefined) await way(round, leader, node);
+  }
+  return (await leaderNow()) === node;
+}
+
+const electionTime = ({ generation }: Search): Nanos => 4 * generation.reactsWithin;
+
+async function askToHandOver({ search }: RoundState, leader: NodeId, node: NodeId): Promise<void> {
+  search.note(stepNote, `The leader ${leader} is asked to hand over to ${node}.`);
+  await search.hook({ action: 'transfer', node: leader, input: node });
+  await search.leaders.awaitAmong([node], search.generation.reactsWithin);
+}
+
+/** A bare majority takes a write, and then all of it but this node is cut off. Only this node has that write among the rest. */
+async function leaveOnlyItCurrent(round: RoundState, leader: NodeId, node: NodeId): Promise<void> {
+  const { search, disruptions } = round;
+  const all = replicaNodes(search);
+  const minority = all.length - majorityOf(search);
+  if (minority === 0) return;
+  const others = without(all, [leader, node]);
+  const behind = others.slice(0, minority);
+  const current = [leader, ...others.slice(minority)].slice(0, minority);
+  search.note(
+    stepNote,
+    `To make ${node} lead, ${describeLeaving(search, behind, 'partition')} for one write, and then ${nameOf(search, current)}.`,
+  );
+  const first = await cutOff(round, behind);
+  await awaitWrite(round);
+  await cutOff(round, current);
+  await disruptions.end(first);
+  await awaitWrite(round);
+  await disruptions.end(disruptions.active);
+}

@@ -1,0 +1,80 @@
+/** Follows which node leads. The history samples that only now and then, so a step that waits for a leader also asks by itself. */
+
+import type { Inspection } from '../../../harness/core/faults/cluster.ts';
+import { milliseconds } from '../../../harness/core/model/define.ts';
+import type { StepControls } from '../../../harness/core/model/steps.ts';
+import type { History, Nanos, NodeId } from '../../../harness/core/model/types.ts';
+
+export interface Leaders {
+  /** The one of these nodes that is now seen to lead, unless a later term has had a leader. */
+  among(nodes: readonly NodeId[]): NodeId | undefined;
+  /** Waits until one of them leads. Resolves to undefined after `limit`, or at once if the service names no leaders. */
+  awaitAmong(nodes: readonly NodeId[], limit: Nanos): Promise<NodeId | undefined>;
+  /** Tells it that the node may just have changed its role. */
+  suspect(node: NodeId): void;
+  /** Drops the claim of a node that has been crashed or paused. */
+  forget(node: NodeId): void;
+}
+
+export const reportsLeaders = ({ observations }: History): boolean =>
+  observations.some(({ leads }) => leads !== undefined);
+
+const pollInterval = milliseconds(20);
+
+export function followLeaders({ cluster, soFar, now, sleep }: StepControls): Leaders {
+  /** The term of each node that claims to lead, with the newest claim last. */
+  const claims = new Map<NodeId, number>();
+  const asking = new Set<NodeId>();
+  let waiting: { readonly nodes: readonly NodeId[]; wake(): void } | undefined;
+  let latestTerm: number | undefined;
+  let seen = 0;
+
+  function learn(node: NodeId, leads: Inspection['leads']): void {
+    if (leads === undefined) {
+      claims.delete(node);
+      return;
+    }
+    const term = leads.termless ? 0 : leads.term;
+    claims.set(node, term);
+    latestTerm = Math.max(latestTerm ?? term, term);
+  }
+  function catchUp(): void {
+    const { observations } = soFar();
+    for (const { node, leads } of observations.slice(seen)) learn(node, leads);
+    seen = observations.length;
+  }
+  function among(nodes: readonly NodeId[]): NodeId | undefined {
+    catchUp();
+    return [...claims.keys()].findLast((node) => nodes.includes(node) && claims.get(node) === latestTerm);
+  }
+  async function ask(node: NodeId): Promise<void> {
+    asking.add(node);
+    // The samples of the history report a broken `inspect`.
+    const inspection = await cluster.inspect(node).catch(() => undefined);
+    asking.delete(node);
+    catchUp();
+    learn(node, inspection?.leads);
+    waiting?.wake();
+  }
+  return {
+    among,
+    async awaitAmong(nodes, limit) {
+      const deadline = now() + limit;
+      while (among(nodes) === undefined && latestTerm !== undefined && now() < deadline) {
+        await new Promise<void>((wake) => {
+          waiting = { nodes, wake };
+          void sleep(pollInterval).then(wake);
+        });
+      }
+      waiting = undefined;
+      return among(nodes);
+    },
+    suspect(node) {
+      if (waiting?.nodes.includes(node) && !asking.has(node)) void ask(node);
+    },
+    forget(node) {
+      catchUp();
+      claims.delete(node);
+    },
+  };
+}

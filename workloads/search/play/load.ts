@@ -1,0 +1,91 @@
+/** The requests and hooks of one round, which nothing waits for until its end. */
+
+import { isOk } from '../../../harness/core/measure/outcomes.ts';
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import type { NodeId, Operation } from '../../../harness/core/model/types.ts';
+import type { Round } from '../../../harness/core/search/round.ts';
+import { createRandom, type Random } from '../../../harness/core/util/random.ts';
+import { someOf } from '../draws.ts';
+import { defaultClients } from '../generation.ts';
+import type { Search } from './state.ts';
+
+export interface RoundLoad {
+  /** Sends one operation of the load to a node. */
+  send(node: NodeId | undefined, random: Random): void;
+  /** Has `finish` wait for this work too. */
+  track(work: Promise<unknown>): void;
+  /** Ends the load and the hooks in the background. Returns whether there were any. */
+  stop(): boolean;
+  /** Stops, and waits for all answers. */
+  finish(): Promise<void>;
+}
+
+/** Only a client that waits long sees what a deposed leader answers. That makes a round longer, so most rounds have none. */
+const patientShares = [0, 0, 0.3];
+const pauseAfterError = milliseconds(200);
+
+export function startLoad(search: Search, { rate, hooksEveryMs, stream }: Round): RoundLoad {
+  const { generation, leaders, clientNodes, sleep, now } = search;
+  const { operate, clients = defaultClients, hooks, replicas } = generation;
+  const random = createRandom(stream);
+  const patientShare = random.pick(patientShares);
+  const freeClients = new Set(Array.from({ length: clients }, (_, client) => client));
+  const open = new Set<Promise<unknown>>();
+  let isRunning = rate > 0 || hooksEveryMs !== undefined;
+  let failure: { readonly error: unknown } | undefined;
+
+  function track(work: Promise<unknown>): void {
+    const tracked = work
+      .catch((error: unknown) => {
+        failure ??= { error };
+      })
+      .finally(() => open.delete(tracked));
+    open.add(tracked);
+  }
+  const perform = (client: number, node: NodeId | undefined, draws: Random): Promise<Operation> =>
+    operate(client, { node, isPatient: draws.chance(patientShare), random: draws });
+
+  /** One client stays at each node, and the others follow the leader. */
+  async function sendAs(client: number): Promise<void> {
+    freeClients.delete(client);
+    const followsLeader = replicas?.electsLeader === true && client >= clientNodes.length;
+    const operation = await perform(client, followsLeader ? leaders.among(clientNodes) : undefined, random);
+    if (!isOk(operation) && isRunning) await sleep(pauseAfterError);
+    freeClients.add(client);
+  }
+  async function sendAtRate(): Promise<void> {
+    for (let due = now(); isRunning; ) {
+      due += random.exponential(seconds(1) / rate);
+      if (due > now()) await sleep(due - now());
+      if (isRunning && freeClients.size > 0) track(sendAs(random.pick([...freeClients])));
+    }
+  }
+  async function callHooks(everyMs: number): Promise<void> {
+    const draws = random.split('hooks');
+    const chosen = someOf(draws, hooks);
+    while (isRunning && chosen.length > 0) {
+      await sleep(draws.exponential(milliseconds(everyMs)));
+      if (!isRunning) return;
+      const call = draws.pick(chosen)();
+      track(call);
+      await Promise.allSettled([call]);
+    }
+  }
+  if (rate > 0) void sendAtRate();
+  if (hooksEveryMs !== undefined) void callHooks(hooksEveryMs);
+
+  return {
+    send: (node, draws) => track(perform(draws.int(0, clients - 1), node, draws)),
+    track,
+    stop() {
+      const wasRunning = isRunning;
+      isRunning = false;
+      return wasRunning;
+    },
+    async finish() {
+      isRunning = false;
+      while (open.size > 0) await Promise.all(open);
+      if (failure !== undefined) throw failure.error;
+    },
+  };
+}

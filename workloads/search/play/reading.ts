@@ -1,0 +1,76 @@
+/** Reads at the replicas what may have changed since each was last read. */
+
+import { isOk } from '../../../harness/core/measure/outcomes.ts';
+import { milliseconds } from '../../../harness/core/model/define.ts';
+import type { Nanos, NodeId } from '../../../harness/core/model/types.ts';
+import { groupsOf } from '../../../harness/core/util/groups.ts';
+import { calledIn } from '../../lib/timeline.ts';
+import { contentOf } from '../audit.ts';
+import { catchUpPatience, type Replicas } from '../generation.ts';
+import { type Search, without } from './state.ts';
+
+const retryPause = milliseconds(200);
+
+/** Finds out, before the first fault, whether followers serve reads. */
+export async function probeReaders(search: Search, { readers, readNewest }: Replicas): Promise<void> {
+  const reads = await Promise.all(readers.map((node) => readNewest(node)));
+  search.allServeReads = reads.every(isOk);
+}
+
+/** Reads at all nodes that serve reads now, and resolves to those. */
+export async function readServingNodes(search: Search, replicas: Replicas, except?: NodeId): Promise<NodeId[]> {
+  const asked = without(replicas.readers, [except]);
+  const patience = search.allServeReads ? catchUpPatience(search.generation.reactsWithin) : 0;
+  const answers = await Promise.all(asked.map((node) => servesReads(search, replicas, node, patience)));
+  const serving = asked.filter((_, position) => answers[position]);
+  search.allServeReads ||= serving.length === replicas.readers.length;
+  const read = await readAt(search, replicas, serving);
+  if (search.allServeReads) search.tally.unanswered = without(asked, read);
+  return read;
+}
+
+export async function servesReads(
+  { within, sleep }: Search,
+  replicas: Replicas,
+  node: NodeId,
+  patience: Nanos,
+): Promise<boolean> {
+  const answer = await within(patience, async () => {
+    const read = await replicas.readNewest(node);
+    if (!isOk(read) && patience > 0) await sleep(retryPause);
+    return isOk(read);
+  });
+  return answer === true;
+}
+
+/**
+ * Resolves to the nodes that answered every read.
+ *
+ * @param since also reads again what has changed since then
+ */
+export async function readAt(
+  search: Search,
+  replicas: Replicas,
+  nodes: readonly NodeId[],
+  since = search.now(),
+): Promise<NodeId[]> {
+  const { readUntil, tally } = search;
+  if (nodes.length === 0) return [];
+  const start = search.now();
+  const stopped = await replicas.audit(nodes, Math.min(since, ...nodes.map((node) => readUntil.get(node) ?? 0)));
+  const read = without(nodes, stopped);
+  for (const node of read) {
+    readUntil.set(node, start);
+    tally.count('audits', `of ${node}`);
+  }
+  return read;
+}
+
+/** Whether the same request for a key has had different answers since then. */
+export function haveAnswersDiffered({ soFar, now }: Search, from: Nanos): boolean {
+  const answered = calledIn(soFar().operations, { from, to: now() }).filter(
+    (one) => isOk(one) && one.key !== undefined,
+  );
+  const groups = groupsOf(answered, ({ action, key, input }) => JSON.stringify([action, key, input]));
+  return groups.some((same) => new Set(same.map(contentOf)).size > 1);
+}

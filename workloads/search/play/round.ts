@@ -1,0 +1,107 @@
+/** The player: starts the load of a round, makes each move when its trigger fires, and ends the round. */
+
+import { formatDuration } from '../../../harness/core/measure/format.ts';
+import { milliseconds } from '../../../harness/core/model/define.ts';
+import type { Nanos } from '../../../harness/core/model/types.ts';
+import { type Round, type Step, stepNote } from '../../../harness/core/search/round.ts';
+import { createRandom } from '../../../harness/core/util/random.ts';
+import { damage } from '../moves/damage.ts';
+import { cutLinks, holdMessages, slowDown, stallConnections } from '../moves/links.ts';
+import { changeMembers } from '../moves/members.ts';
+import { bringBack, leave, restart, restartWithout } from '../moves/outages.ts';
+import { crashAtNextSite, injectOwnFault } from '../moves/own-faults.ts';
+import { callHook, endLoad, sendRequests } from '../moves/requests.ts';
+import { Disruptions } from './disruptions.ts';
+import { endRound } from './ending.ts';
+import { startLoad } from './load.ts';
+import { nodesWith } from './roles.ts';
+import type { MoveContext, RoundState, Search } from './state.ts';
+import { awaitTrigger, type Firing } from './triggers.ts';
+
+/** Resolves to whether anything happened. The promises or the world may have ruled out each of its moves. */
+export async function playRound(search: Search, plan: Round): Promise<boolean> {
+  const start = search.now();
+  const round = beginRound(search, plan);
+  try {
+    let movesMade = 0;
+    for (const step of plan.steps) movesMade += Number(await playStep(round, step));
+    if (plan.steps.length > 0 && movesMade === 0 && search.now() - start < milliseconds(1)) return false;
+    search.tally.count('rounds', `of ${plan.kind}`);
+    await endRound(round, plan.ending, start, createRandom(plan.stream).split('ending'));
+    return true;
+  } finally {
+    round.load.stop();
+  }
+}
+
+const beginRound = (search: Search, plan: Round): RoundState => ({
+  search,
+  disruptions: new Disruptions(),
+  load: startLoad(search, plan),
+  openHooks: new Set(),
+  lastNodes: [],
+});
+
+/** Resolves to whether the move was made. */
+async function playStep(round: RoundState, step: Step): Promise<boolean> {
+  const { search } = round;
+  const { trigger, delayMs, role, move } = step;
+  const random = createRandom(step.stream);
+  const start = search.now();
+  const firing = await awaitTrigger(round, trigger, random.split('trigger'));
+  if (trigger.on !== 'time') search.tally.count('triggers', firing === undefined ? 'that did not come' : trigger.on);
+  if (delayMs > 0) await search.sleep(milliseconds(delayMs));
+  const opening = describeMoment(firing, firing === undefined ? search.now() - start : milliseconds(delayMs));
+  const nodes = nodesWith(round, role, firing?.node, random.split('role'));
+  let isMade = false;
+  function tell(clause: string): void {
+    search.note(stepNote, `${isMade ? 'Then' : opening} ${clause}.`);
+    if (!isMade) search.tally.count('moves', move.do);
+    isMade = true;
+  }
+  await makeMove({ round, search, step, random, nodes, tell });
+  if (role !== 'all') round.lastNodes = nodes;
+  return isMade;
+}
+
+function describeMoment(firing: Firing | undefined, wait: Nanos): string {
+  const isAtOnce = wait < milliseconds(0.1);
+  if (firing === undefined) return isAtOnce ? 'At once,' : `After ${formatDuration(wait)},`;
+  return isAtOnce ? `As soon as ${firing.clause},` : `${formatDuration(wait)} after ${firing.clause},`;
+}
+
+async function makeMove(context: MoveContext): Promise<void> {
+  const { move } = context.step;
+  switch (move.do) {
+    case 'leave':
+      return leave(context, move);
+    case 'return':
+      return bringBack(context);
+    case 'restart':
+      return restart(context, move);
+    case 'restart-without':
+      return restartWithout(context, move);
+    case 'cut':
+      return cutLinks(context, move);
+    case 'hold':
+      return holdMessages(context);
+    case 'stall':
+      return stallConnections(context);
+    case 'slow':
+      return slowDown(context, move);
+    case 'send':
+      return sendRequests(context, move);
+    case 'silence':
+      return endLoad(context);
+    case 'hook':
+      return callHook(context, move);
+    case 'change-members':
+      return changeMembers(context);
+    case 'damage':
+      return damage(context, move);
+    case 'crash-at-site':
+      return crashAtNextSite(context);
+    case 'fault':
+      return injectOwnFault(context, move);
+  }
+}

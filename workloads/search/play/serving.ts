@@ -1,0 +1,85 @@
+/** Waits until some nodes acknowledge a write, with as few requests as will do. Each one that gets through changes their logs. */
+
+import { lastChangeOf } from '../../../harness/core/measure/deaths.ts';
+import { formatDuration } from '../../../harness/core/measure/format.ts';
+import { isOk } from '../../../harness/core/measure/outcomes.ts';
+import { milliseconds } from '../../../harness/core/model/define.ts';
+import type { Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
+import { reportsLeaders } from './leaders.ts';
+import { majorityOf, presentNodes, type RoundState, type Search, without } from './state.ts';
+
+const pollInterval = milliseconds(20);
+const shortestPause = milliseconds(200);
+/** The pause between two attempts grows to this share of the wait so far. */
+const backoff = 0.08;
+
+/** Resolves to the write that they acknowledged, or to undefined after `limit`. Default: the time that they usually need. */
+export async function tryWrite(
+  { search, load }: RoundState,
+  among: readonly NodeId[],
+  limit?: Nanos,
+): Promise<Operation | undefined> {
+  const {
+    generation: { replicas, reactsWithin },
+    leaders,
+    now,
+    sleep,
+    soFar,
+  } = search;
+  if (replicas === undefined) return undefined;
+  const hasLeaders = replicas.electsLeader && reportsLeaders(soFar());
+  const start = now();
+  const end = start + (limit ?? replicas.servesWithin);
+  let acknowledged: Operation | undefined;
+  let wake = (): void => {};
+  async function collect(writing: Promise<Operation>): Promise<void> {
+    const write = await writing;
+    if (isOk(write)) acknowledged ??= write;
+    wake();
+  }
+  let due = start;
+  let lastLeader: NodeId | undefined;
+  while (acknowledged === undefined && now() < end) {
+    const waited = now() - start;
+    const leader = hasLeaders ? leaders.among(among) : undefined;
+    // Only requests at each node prove an outage.
+    const asksAll = !hasLeaders || waited > 2 * reactsWithin;
+    const asked = asksAll ? among : among.filter((node) => node === leader);
+    if (asked.length > 0 && (now() >= due || leader !== lastLeader)) {
+      for (const writing of replicas.writeAt(asked)) load.track(collect(writing));
+      due = now() + Math.max(hasLeaders ? reactsWithin / 2 : shortestPause, backoff * waited);
+    }
+    lastLeader = leader;
+    await new Promise<void>((resolve) => {
+      wake = resolve;
+      void sleep(pollInterval).then(resolve);
+    });
+  }
+  return acknowledged;
+}
+
+/** Waits for long enough to prove an outage, if the promises set a limit. A group that is slow to recover gets no other load. */
+export async function insistOnWrite(round: RoundState, among: readonly NodeId[]): Promise<Operation | undefined> {
+  const write = await tryWrite(round, among);
+  const limit = round.search.generation.replicas?.provesOutageAfter;
+  if (write !== undefined || limit === undefined) return write;
+  round.load.stop();
+  await round.disruptions.settle();
+  return tryWrite(round, among, limit);
+}
+
+/** Waits for a write of the nodes that are present. If they are a connected majority that must serve but does not, the run gives up. */
+export async function awaitWrite(round: RoundState): Promise<Operation | undefined> {
+  const { search, disruptions, removal } = round;
+  const { replicas, reactsWithin } = search.generation;
+  const present = presentNodes(round);
+  if (replicas?.electsLeader && present.length < majorityOf(search)) return tryWrite(round, present, reactsWithin);
+  const limit = replicas?.provesOutageAfter;
+  const areConnected = disruptions.active.every(({ kind, nemesis }) => kind === 'outage' && nemesis !== 'drip');
+  const members = without(present, [removal?.node]).filter((node) => !hasExited(search, node));
+  if (limit === undefined || !areConnected || members.length < majorityOf(search)) return tryWrite(round, present);
+  const write = await insistOnWrite(round, members);
+  return write ?? search.giveUp(`${members.join(', ')} acknowledged no write within ${formatDuration(limit)}`);
+}
+
+const hasExited = ({ soFar }: Search, node: NodeId): boolean => lastChangeOf(soFar(), node)?.kind === 'crashed';

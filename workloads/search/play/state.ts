@@ -1,0 +1,67 @@
+/** What the player knows during a run, a round and a step. */
+
+import type { InjectedFault, StepControls } from '../../../harness/core/model/steps.ts';
+import type { Nanos, NodeId } from '../../../harness/core/model/types.ts';
+import type { Move, Step } from '../../../harness/core/search/round.ts';
+import type { Random } from '../../../harness/core/util/random.ts';
+import type { Tally } from '../coverage.ts';
+import type { Generation } from '../generation.ts';
+import type { SiteSearch } from '../moves/crash-sites.ts';
+import type { Disruptions } from './disruptions.ts';
+import type { Leaders } from './leaders.ts';
+import type { RoundLoad } from './load.ts';
+import type { LogLines } from './log-lines.ts';
+
+export interface Search extends StepControls {
+  readonly generation: Generation;
+  readonly leaders: Leaders;
+  readonly lines: LogLines;
+  readonly sites: SiteSearch;
+  readonly tally: Tally;
+  /** For each node, the time before which all changes have been read there. */
+  readonly readUntil: Map<NodeId, Nanos>;
+  /** The nodes that were ever asked to leave the group. One may exit much later, when it finds that in its log. */
+  readonly onceRemoved: Set<NodeId>;
+  /** Whether all nodes have been seen to serve reads at the same time. Otherwise followers are not waited for. */
+  allServeReads: boolean;
+}
+
+export interface RoundState {
+  readonly search: Search;
+  readonly disruptions: Disruptions;
+  readonly load: RoundLoad;
+  /** The hooks whose calls have not ended. */
+  readonly openHooks: Set<string>;
+  slowLinks?: InjectedFault | undefined;
+  /** The node that a step has asked to remove. Unless the answer was a success, it may still be a member. */
+  removal?: { readonly node: NodeId; isCertain: boolean } | undefined;
+  /** The nodes of the last step that had any. */
+  lastNodes: readonly NodeId[];
+}
+
+/** What a move gets. */
+export interface MoveContext {
+  readonly round: RoundState;
+  readonly search: Search;
+  readonly step: Step;
+  /** Depends only on the step, so another seed changes the timing but not the choices. */
+  readonly random: Random;
+  /** The nodes that have the step's role. There may be none. */
+  readonly nodes: readonly NodeId[];
+  /** Adds the move to the story, as a clause: "n1 is cut off". A move that does not call it counts as not made. */
+  tell(clause: string): void;
+}
+
+export type MoveOf<Name extends Move['do']> = Extract<Move, { readonly do: Name }>;
+
+export const replicaNodes = ({ generation }: Search): readonly NodeId[] => generation.replicas?.nodes() ?? [];
+
+/** The replicas that are neither away nor known to be removed. */
+export function presentNodes({ search, disruptions: { away }, removal }: RoundState): NodeId[] {
+  return replicaNodes(search).filter((node) => !away.includes(node) && !(removal?.isCertain && removal.node === node));
+}
+
+export const without = (nodes: readonly NodeId[], others: readonly (NodeId | undefined)[]): NodeId[] =>
+  nodes.filter((node) => !others.includes(node));
+
+export const majorityOf = (search: Search): number => Math.floor(replicaNodes(search).length / 2) + 1;

@@ -1,0 +1,91 @@
+/** Waits for the trigger of a step. */
+
+import type { NodeActivity } from '../../../harness/core/faults/activity.ts';
+import type { NodeId } from '../../../harness/core/model/types.ts';
+import type { Trigger } from '../../../harness/core/search/round.ts';
+import type { Random } from '../../../harness/core/util/random.ts';
+import { awaitWrite } from './serving.ts';
+import { majorityOf, presentNodes, type RoundState, type Search } from './state.ts';
+
+export interface Firing {
+  readonly node: NodeId;
+  /** What happened: "n1 acknowledges a write". */
+  readonly clause: string;
+}
+
+/** How long to wait for a leader, and for an activity, in times `reactsWithin`. */
+const patience = { leader: 4, activity: 2 };
+/** The chance that a line fires when it is first seen. */
+const newLineShare = 0.4;
+
+/** Resolves to undefined for a plain time, and if the trigger does not come or this world cannot see it. */
+export async function awaitTrigger(round: RoundState, trigger: Trigger, random: Random): Promise<Firing | undefined> {
+  const { search } = round;
+  const present = presentNodes(round);
+  switch (trigger.on) {
+    case 'time':
+      return undefined;
+    case 'acknowledgement': {
+      const write = await awaitWrite(round);
+      return write && { node: write.node, clause: `${write.node} acknowledges a write` };
+    }
+    case 'leader': {
+      const reactions = present.length < majorityOf(search) ? 1 : patience.leader;
+      const node = await search.leaders.awaitAmong(present, reactions * search.generation.reactsWithin);
+      return node === undefined ? undefined : { node, clause: `${node} leads` };
+    }
+    case 'line':
+      return awaitRareLine(search, present, random);
+    case 'file':
+    case 'message':
+      return awaitActivity(round, trigger, random);
+  }
+}
+
+async function awaitRareLine(search: Search, nodes: readonly NodeId[], random: Random): Promise<Firing | undefined> {
+  const firing = new Promise<Firing>((fire) => {
+    search.lines.listener = (node, shape, count) => {
+      // The draw depends on the line alone, so the step fires at the same one under another timing.
+      const fires = nodes.includes(node) && random.split(shape).chance(newLineShare / Math.sqrt(count));
+      if (fires) fire({ node, clause: `${node} logs a rare line` });
+    };
+  });
+  const fired = await inTime(search, firing);
+  search.lines.listener = undefined;
+  return fired;
+}
+
+async function awaitActivity(
+  round: RoundState,
+  trigger: Extract<Trigger, { nth: number }>,
+  random: Random,
+): Promise<Firing | undefined> {
+  const { search, load } = round;
+  const { activities } = search.cluster;
+  if (!activities?.kinds.includes(trigger.on)) return undefined;
+  const present = presentNodes(round);
+  let fire = (_: Firing): void => {};
+  const firing = new Promise<Firing>((resolve) => {
+    fire = resolve;
+  });
+  let count = 0;
+  const stop = await activities.watch(trigger.on, (activity) => {
+    const clause = present.includes(activity.node) ? describeMatch(trigger, activity) : undefined;
+    if (clause === undefined) return;
+    count++;
+    if (count === trigger.nth) fire({ node: activity.node, clause });
+  });
+  // A settled group would write nothing, and exchange only heartbeats.
+  const leader = search.leaders.among(present);
+  for (let sent = 0; leader !== undefined && sent < trigger.nth / 3; sent++) load.send(leader, random);
+  return inTime(search, firing).finally(stop);
+}
+
+function describeMatch(trigger: Trigger, activity: NodeActivity): string | undefined {
+  if (activity.kind === 'message') return `${activity.node} receives a message from ${activity.from}`;
+  const matches = activity.kind === 'file' && trigger.on === 'file' && trigger.calls.includes(activity.call);
+  return matches ? `${activity.node} begins its \`${activity.site}\`` : undefined;
+}
+
+const inTime = ({ sleep, generation }: Search, firing: Promise<Firing>): Promise<Firing | undefined> =>
+  Promise.race([firing, sleep(patience.activity * generation.reactsWithin).then(() => undefined)]);

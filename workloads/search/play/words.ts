@@ -1,0 +1,30 @@
+/** The parts of the sentences that tell a round. */
+
+import type { NodeId } from '../../../harness/core/model/types.ts';
+import type { Disruption } from './disruptions.ts';
+import type { Search } from './state.ts';
+
+/** "a, b and c" */
+export const inWords = (items: readonly string[]): string =>
+  items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
+
+/** "the leader n1 and n2" */
+export function nameOf({ leaders }: Search, nodes: readonly NodeId[]): string {
+  const leader = leaders.among(nodes);
+  return inWords(nodes.toSorted().map((node) => (node === leader ? `the leader ${node}` : node)));
+}
+
+/** For one node, and for several. */
+const verbs: Readonly<Record<string, readonly [string, string]>> = {
+  partition: ['is cut off', 'are cut off'],
+  pause: ['is paused', 'are paused'],
+  kill: ['is killed', 'are killed'],
+  power: ['loses power', 'lose power'],
+};
+
+/** "n1 and n2 are killed" */
+export const describeLeaving = (search: Search, nodes: readonly NodeId[], nemesis: string): string =>
+  `${nameOf(search, nodes)} ${verbs[nemesis]?.[nodes.length === 1 ? 0 : 1] ?? `left by ${nemesis}`}`;
+
+export const describeEnds = (disruptions: readonly Disruption[]): string =>
+  inWords([...new Set(disruptions.map(({ end }) => end))]);

@@ -1,0 +1,76 @@
+/** Decides which rounds a run plays, and when it has had enough. */
+
+import { seconds } from '../../harness/core/model/define.ts';
+import type { StepControls } from '../../harness/core/model/steps.ts';
+import type { Round } from '../../harness/core/search/round.ts';
+import type { Abilities } from './abilities.ts';
+import { drawRounds, drawTrial, firstKinds } from './draw/rounds.ts';
+import { burst } from './load.ts';
+
+export interface RoundSchedule {
+  /** The next round with its number, or undefined at the end. */
+  next(): { readonly number: number; readonly round: Round } | undefined;
+  /** The number with which a fresh cluster would go on, if the run's time is not up. */
+  continuesWith(): number | undefined;
+}
+
+/** Every write of the burst is read at each replica, and bugs between replicas need faults more than volume. */
+const longestBurst = { usual: seconds(120), replicated: seconds(2) };
+/** The default length of a run, if that is more than its scenario's. */
+const defaultLength = { replicated: seconds(90), withBackends: seconds(80) };
+/** For how long `--episode` repeats a round, unless `--duration` is given. */
+const repetitionTime = seconds(600);
+
+export function scheduleRounds(controls: StepControls, abilities: Abilities): RoundSchedule {
+  const { now, rounds: stored, faultRandom } = controls;
+  const { duration: given, episode: repeated, isTrial, continuation } = controls.soFar().header.changed ?? {};
+  const isReplicated = abilities.moves.includes('leave');
+  const burstMs =
+    Math.min(burst.shareOfRun * controls.duration, isReplicated ? longestBurst.replicated : longestBurst.usual) / 1e6;
+  const random = faultRandom.split('rounds');
+  const drawn = drawRounds(abilities, random, burstMs);
+
+  if (repeated !== undefined) {
+    const rounds = stored ?? [from(repeated, drawn).next().value as Round];
+    return repeat(controls, rounds, repeated, given ?? repetitionTime);
+  }
+
+  const { episode: first = 1, elapsed = 0 } = continuation ?? {};
+  const usual = Math.max(
+    controls.duration,
+    isReplicated ? defaultLength.replicated : 0,
+    abilities.hasBackends ? defaultLength.withBackends : 0,
+  );
+  const end = now() + (given ?? usual) - elapsed;
+  const listed = stored ?? (isTrial && given === undefined ? drawTrial(abilities, random, burstMs) : undefined);
+  const rounds = listed?.values() ?? from(first, drawn);
+  // The burst has no fault, so one more round always follows it.
+  const lastRequired = Math.max(first, 1 + (given === undefined ? firstKinds(abilities).length : 1));
+  let number = first - 1;
+  return {
+    next() {
+      if (listed === undefined && now() >= end && number >= lastRequired) return undefined;
+      const { done, value: round } = rounds.next();
+      return done ? undefined : { number: ++number, round };
+    },
+    continuesWith: () => (!isTrial && (now() < end || number < lastRequired) ? number + 1 : undefined),
+  };
+}
+
+function repeat({ now }: StepControls, rounds: readonly Round[], number: number, duration: Nanos): RoundSchedule {
+  const end = now() + duration;
+  let played = 0;
+  return {
+    next() {
+      const round = rounds[played++ % rounds.length];
+      return round !== undefined && now() < end ? { number, round } : undefined;
+    },
+    continuesWith: () => undefined,
+  };
+}
+
+/** Skips the rounds before the one with this number. */
+function from(number: number, rounds: Iterator<Round>): Iterator<Round> {
+  for (let skipped = 1; skipped < number; skipped++) rounds.next();
+  return rounds;
+}

@@ -1,0 +1,119 @@
+/**
+ * The search on one cluster. `draw/` makes rounds, which are plain data, and `play/` plays them with the `moves/`. The history is checked
+ * after each round, so that the run stops at its first violation that is not a known failure.
+ */
+
+import { type EpisodeStart, episodeNote, episodesOf, nextEpisodeNote } from '../../harness/core/measure/episodes.ts';
+import { counted } from '../../harness/core/measure/format.ts';
+import { isOk } from '../../harness/core/measure/outcomes.ts';
+import { loadOperations } from '../../harness/core/measure/phases.ts';
+import { milliseconds } from '../../harness/core/model/define.ts';
+import { hookFault, type StepControls, untestedNote } from '../../harness/core/model/steps.ts';
+import {
+  coverageNote,
+  describeCoverage,
+  missedGoals,
+  type SearchCoverage,
+} from '../../harness/core/search/coverage.ts';
+import type { Round } from '../../harness/core/search/round.ts';
+import { abilitiesOf } from './abilities.ts';
+import { coverageOf, Tally } from './coverage.ts';
+import { createEarlyCheck } from './early-check.ts';
+import type { Generation } from './generation.ts';
+import { createSiteSearch } from './moves/crash-sites.ts';
+import { followLeaders } from './play/leaders.ts';
+import { LogLines } from './play/log-lines.ts';
+import { probeReaders } from './play/reading.ts';
+import { playRound } from './play/round.ts';
+import type { Search } from './play/state.ts';
+import { type RoundSchedule, scheduleRounds } from './schedule.ts';
+
+/** With fewer successes, a whole run shows less than a script does. */
+const minSuccesses = 100;
+
+/** Resolves with what the run contained. */
+export async function runSearch(controls: StepControls, generation: Generation): Promise<string> {
+  const { cluster, note, soFar } = controls;
+  const { replicas } = generation;
+  const search: Search = {
+    ...controls,
+    generation,
+    leaders: followLeaders(controls),
+    lines: new LogLines(),
+    sites: createSiteSearch(generation),
+    tally: new Tally(),
+    readUntil: new Map(),
+    onceRemoved: new Set(),
+    allServeReads: false,
+  };
+  const abilities = abilitiesOf(controls, generation);
+  const schedule = scheduleRounds(controls, abilities);
+  const stopWatching = replicas && (await watchLogs(search));
+  if (replicas !== undefined) {
+    // A cluster that does not survive a power cut in its first seconds would end each run there. The scripts test that.
+    await cluster.syncDisks?.(cluster.nodes);
+    await probeReaders(search, replicas);
+  }
+  try {
+    const isViolated = await playRounds(search, schedule);
+    return conclude(search, coverageOf(search, abilities), isViolated);
+  } catch (error) {
+    const next = schedule.continuesWith();
+    if (soFar().header.changed?.known !== undefined && next !== undefined) note(nextEpisodeNote, next);
+    throw error;
+  } finally {
+    stopWatching?.();
+    note(coverageNote, coverageOf(search, abilities));
+  }
+}
+
+async function watchLogs({ cluster: { activities }, lines, leaders }: Search): Promise<(() => void) | undefined> {
+  if (!activities?.kinds.includes('line')) return undefined;
+  return activities.watch('line', (activity) => {
+    if (activity.kind === 'line') lines.add(activity.node, activity.text);
+    leaders.suspect(activity.node);
+  });
+}
+
+/** Resolves to whether it stopped at a violation. */
+async function playRounds(search: Search, schedule: RoundSchedule): Promise<boolean> {
+  const hasViolation = createEarlyCheck(search);
+  const isRepeated = search.soFar().header.changed?.episode !== undefined;
+  for (let next = schedule.next(); next !== undefined; next = schedule.next()) {
+    const { number, round } = next;
+    search.note(episodeNote, { number, kind: round.kind, overlaps: mayOverlap(round), round } satisfies EpisodeStart);
+    const wasPlayed = await playRound(search, round);
+    if (!wasPlayed && isRepeated) return false;
+    // Time must pass even if no round can be played.
+    if (!wasPlayed) await search.sleep(milliseconds(50));
+    else if (await hasViolation()) return true;
+  }
+  return false;
+}
+
+/** Whether a fault may begin before the service has recovered from the last. */
+const mayOverlap = ({ steps, ending }: Round): boolean =>
+  ending !== 'read' ||
+  steps.some(({ role, move }) => role !== 'backend' && !['fault', 'return', 'silence'].includes(move.do));
+
+/** Notes what is untested, and gives up if the run has shown too little. A trial is judged together with the others. */
+function conclude({ soFar, note, giveUp, generation }: Search, coverage: SearchCoverage, isViolated: boolean): string {
+  const history = soFar();
+  const { isTrial, episode: repeated } = history.header.changed ?? {};
+  const summary = describeCoverage(coverage);
+  const repetitions = repeated && `round ${repeated} was played ${counted(episodesOf(history).length, 'time')}`;
+  if (isTrial) return summary;
+  if (isViolated) {
+    note(untestedNote, 'the run stopped at a violation');
+    return repetitions ? `${repetitions}; ${summary}` : summary;
+  }
+  const gaps = repetitions ? [`${repetitions} without a violation, and no other round`] : missedGoals(coverage);
+  for (const gap of gaps) note(untestedNote, gap);
+  const successes = loadOperations(history).filter(isOk).length;
+  if (successes < minSuccesses) giveUp(`only ${counted(successes, 'operation')} succeeded: raise --duration`);
+  const faults = history.faults.filter(({ nemesis }) => nemesis !== hookFault);
+  if (generation.faults.length > 0 && faults.every(({ skipped }) => skipped !== undefined)) {
+    giveUp(`every fault was skipped (${faults[0]?.skipped ?? 'no target'})`);
+  }
+  return summary;
+}
