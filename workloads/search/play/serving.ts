@@ -78,7 +78,8 @@ export async function awaitWrite(round: RoundState): Promise<Operation | undefin
   const areConnected = disruptions.active.every(({ kind, nemesis }) => kind === 'outage' && nemesis !== 'drip');
   const members = without(present, [removal?.node]).filter((node) => !hasExited(search, node));
   if (limit === undefined || !areConnected || members.length < majorityOf(search)) return tryWrite(round, present);
-  const write = await insistOnWrite(round, members);
+  // A node whose removal is in doubt need not serve, but may be the leader.
+  const write = await insistOnWrite(round, present);
   return write ?? search.giveUp(`${members.join(', ')} acknowledged no write within ${formatDuration(limit)}`);
 }
 
