@@ -1,7 +1,9 @@
 /** Combines the definitions of the config file with the built-in ones. */
+
 import type { Definitions } from '../harness/config.ts';
 import { validateFaultModel } from '../harness/core/matrix/fault-model.ts';
 import { resolveTarget } from '../harness/core/model/inputs.ts';
+import type { Target } from '../harness/core/model/target.ts';
 import type { Checker } from '../harness/core/model/verdict.ts';
 import type { Registry as RunRegistry } from '../harness/run/registry.ts';
 import { combine, indexByName, type Owner } from '../targets/built-ins.ts';
@@ -19,13 +21,14 @@ export const loadBuiltInTargets = async (needed: boolean): Promise<Registry['tar
 /**
  * The targets of the config file come first, and replace built-in targets of the same name.
  *
+ * @param nodes the value of `--nodes`
  * @throws HarnessError for any other name collision.
  */
-export function buildRegistry(config: Definitions, builtInTargets: Registry['targets']): Registry {
+export function buildRegistry(config: Definitions, builtInTargets: Registry['targets'], nodes?: number): Registry {
   const { builtIn = true, nemeses = [], workloads = [] } = config;
   const configFile = { name: 'the config file', nemeses, workloads };
   const listed = Object.values(indexByName('targets', [configFile], () => config.targets));
-  const ownTargets = Object.fromEntries(listed.map((target) => [target.name, resolveTarget(target)]));
+  const ownTargets = Object.fromEntries(listed.map((target) => [target.name, resized(resolveTarget(target), nodes)]));
   Object.values(ownTargets).forEach(validateFaultModel);
   const owners: readonly Owner[] = [...Object.values(ownTargets), configFile];
   // The config file may reuse the names of a built-in target that it replaces or leaves out.
@@ -43,6 +46,21 @@ export function buildRegistry(config: Definitions, builtInTargets: Registry['tar
     (target) => !owners.includes(target) && !extensions.some(({ name }) => name === target.name),
   );
   return { targets, ...combine([...builtInOwners, ...unlisted, ...owners]) };
+}
+
+function resized(target: Target, nodes = target.defaultNodes): Target {
+  if (nodes === target.defaultNodes || target.withNodes === undefined) return target;
+  try {
+    return { ...target, ...target.withNodes(nodes) };
+  } catch (error) {
+    // A contract that refuses this number must not keep the config's other targets from running.
+    return {
+      ...target,
+      roles() {
+        throw error;
+      },
+    };
+  }
 }
 
 type Kind = 'nemeses' | 'workloads';

@@ -51,6 +51,16 @@ export async function openProject(
   return file === undefined ? project : { ...project, configFile: file };
 }
 
+/** Plans the project's contracts for this number of nodes, here and in worker threads. */
+export function withNodes(project: Project, nodes: number | undefined): Project {
+  const { registry, config } = project;
+  const isAffected = (target: Target): boolean => target.withNodes !== undefined && target.defaultNodes !== nodes;
+  if (nodes === undefined || !Object.values(registry.targets).some(isAffected)) return project;
+  const url = new URL(project.url);
+  url.searchParams.set('nodes', String(nodes));
+  return { ...project, registry: buildRegistry(config, registry.targets, nodes), url: url.href };
+}
+
 /** @throws HarnessError if to ignore a key would change what passes */
 export function warnOfUnknownKeys({ stderr }: Context, { config }: Project): void {
   for (const warning of configWarnings(config)) stderr.write(`Warning: ${warning}\n`);

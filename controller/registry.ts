@@ -11,7 +11,9 @@ export { type Registry, registryUrl } from './build-registry.ts';
 const parameters = new URL(import.meta.url).searchParams;
 const builtInTargets = await loadBuiltInTargets(parameters.get('builtIn') !== 'false');
 
-export const registryOf = (config: Definitions): Registry => buildRegistry(config, builtInTargets);
+const nodes = parameters.has('nodes') ? Number(parameters.get('nodes')) : undefined;
+
+export const registryOf = (config: Definitions): Registry => buildRegistry(config, builtInTargets, nodes);
 
 // The config loader imports the option table. A thread that needs neither starts in half the time.
 const file = parameters.get('config');

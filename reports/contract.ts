@@ -2,7 +2,8 @@
 
 import { roundsBefore } from '../harness/core/measure/episodes.ts';
 import type { Finding } from '../harness/core/model/finding.ts';
-import { firstAnomaly, testSentence, violationOf } from './model.ts';
+import { reproductionIn } from './entries.ts';
+import { firstAnomaly, runOf, testSentence, violationOf } from './model.ts';
 import { outcomeGlyphs } from './status.ts';
 import { plural, timestampText, visible } from './text.ts';
 import { type Waterfall, waterfallOf } from './waterfall/rows.ts';
@@ -33,11 +34,12 @@ const maxProofLines = 7;
 /** What led to a violation, and the steps that bring it about, for reporters without a picture. */
 export function proofLines(finding: Finding): readonly string[] {
   const result = finding.pattern.contract && violationOf(finding);
-  const history = result?.shown?.history;
-  const anomaly = result && firstAnomaly(result.shown, result);
-  if (anomaly === undefined) return [];
+  const run = result && runOf(result);
+  const anomaly = result && firstAnomaly(run, result);
+  if (run === undefined || anomaly === undefined) return [];
+  const { history } = run;
   if (history === undefined) return (anomaly.reproduction ?? []).map(visible);
-  const steps = (anomaly.reproduction ?? roundsBefore(history, anomaly)).map(visible);
+  const steps = (anomaly.reproduction ?? reproductionIn(run, anomaly) ?? roundsBefore(history, anomaly)).map(visible);
   const lines = linesOf(waterfallOf(history, anomaly, 2 * maxProofLines));
   return [
     ...(lines.length <= maxProofLines ? lines : linesOf(waterfallOf(history, anomaly, maxProofLines - 1))),

@@ -1,5 +1,7 @@
 /** Splits the result of a pattern into what every reporter lists: each distinct violation, and the points without a verdict. */
 
+import { storedRoundsOf } from '../harness/core/measure/episodes.ts';
+import { formatCount } from '../harness/core/measure/format.ts';
 import type { Finding, RunResult, SuiteResult, TestResult } from '../harness/core/model/finding.ts';
 import type { Anomaly } from '../harness/core/model/verdict.ts';
 import { isKnown } from '../harness/core/test/known.ts';
@@ -7,17 +9,20 @@ import { groupsOf } from '../harness/core/util/groups.ts';
 import { earliestFirst, urgencyOf } from './blame.ts';
 import { anomalyReplay } from './kept-disk.ts';
 import {
+  byFailure,
   displayStatus,
   findingExplanation,
   findingReplay,
   firstAnomaly,
   runOf,
+  shrunkBySteps,
+  shrunkSize,
   sweepOf,
   testReplay,
   testStatus,
   violationOf,
 } from './model.ts';
-import { pointReplay } from './replay-command.ts';
+import { pointReplay, storedReplay } from './replay-command.ts';
 import type { DisplayStatus } from './status.ts';
 import { plural, sentence, visible } from './text.ts';
 
@@ -27,6 +32,8 @@ export interface Entry {
   readonly name?: string;
   readonly text: string;
   readonly replay: string | undefined;
+  /** The steps that led to it and the states of the nodes, if its run has stored rounds. */
+  readonly reproduction?: readonly string[] | undefined;
 }
 
 export interface ViolationEntry extends Entry {
@@ -46,15 +53,18 @@ export function entriesOf(finding: Finding, suite: Pick<SuiteResult, 'findings'>
   const whole = { status, text: findingExplanation(finding, suite), replay: findingReplay(finding) };
   const [first, ...others] = violations;
   if (first === undefined || violationOf(finding) === undefined) return [whole, ...violations, ...open];
-  if (others.length === 0) return [whole, ...open];
-  return [sweepOf(finding) === undefined ? { ...whole, name: first.name } : { ...first, status }, ...others, ...open];
+  const told = { ...whole, reproduction: first.reproduction };
+  if (others.length === 0) return [told, ...open];
+  return [sweepOf(finding) === undefined ? { ...told, name: first.name } : { ...first, status }, ...others, ...open];
 }
 
 /** The most urgent first. */
 export function violationsOf(finding: Finding): ViolationEntry[] {
   const decisive = violationOf(finding);
   const tests = finding.tests.toSorted((a, b) => Number(b === decisive) - Number(a === decisive));
-  const all = tests.flatMap((result) => failedRunsOf(result).flatMap((run) => violationsIn(run, result, finding)));
+  const all = tests
+    .flatMap(byFailure)
+    .flatMap((result) => failedRunsOf(result).flatMap((run) => violationsIn(run, result, finding)));
   const isAccepted = ({ status }: Entry): number => Number(status === 'known');
   return groupsOf(all, ({ name }) => name)
     .map(([first]) => first)
@@ -79,7 +89,9 @@ export function openPointsOf(finding: Finding): Entry[] {
 function failedRunsOf(result: TestResult): readonly RunResult[] {
   if (result.sweep !== undefined) return result.sweep.runs.filter(({ valid }) => valid === 'invalid');
   const run = runOf(result);
-  return run !== undefined && result.failure === 'violation' ? [run] : [];
+  if (run?.valid === 'invalid' && result.search !== undefined) return [run];
+  // The original of a shrunk run may have further anomalies.
+  return run !== undefined && result.failure === 'violation' ? [...new Set([run, result.shown ?? run])] : [];
 }
 
 function violationsIn(run: RunResult, result: TestResult, finding: Finding): ViolationEntry[] {
@@ -89,20 +101,32 @@ function violationsIn(run: RunResult, result: TestResult, finding: Finding): Vio
       anomalies.map((anomaly) => ({ anomaly, name: entryName(anomaly, checker) })),
     )
     .sort((a, b) => Number(b.anomaly === main) - Number(a.anomaly === main));
-  const failed = result.sweep === undefined ? testStatus(result) : 'broken';
-  return groupsOf(named, ({ name }) => name).map((same) => {
+  const failed = (result.sweep ?? result.search) === undefined ? testStatus(result) : 'broken';
+  const replay =
+    run.replayFile === undefined ? testReplay(finding, result, 'fixed') : storedReplay(run.replayFile, finding);
+  const groups = groupsOf(named, ({ name }) => name);
+  // A search has told its failures apart already.
+  return (result.search === undefined ? groups : groups.slice(0, 1)).map((same) => {
     const [{ anomaly, name }] = same;
     return {
       status: finding.accepted !== undefined || isKnown(anomaly, result.known) ? 'known' : failed,
       name,
       text: sentence(anomaly.because),
-      replay: result.sweep === undefined ? testReplay(finding, result, 'fixed') : anomalyReplay(finding, run, anomaly),
+      replay: result.sweep === undefined ? replay : anomalyReplay(finding, run, anomaly),
+      reproduction: anomaly === main && run === runOf(result) ? reproductionIn(run, anomaly) : undefined,
       anomaly,
       times: same.length,
       run,
       result,
     };
   });
+}
+
+/** Only the earliest anomaly of each name has one. */
+export function reproductionIn({ verdicts, history }: RunResult, { name }: Anomaly): readonly string[] | undefined {
+  if (storedRoundsOf(history) === undefined) return undefined;
+  return verdicts.flatMap(({ anomalies }) => anomalies).find((one) => one.name === name && one.reproduction)
+    ?.reproduction;
 }
 
 type Named = { readonly [Field in 'id' | 'name' | 'point']?: string | undefined };
@@ -112,9 +136,23 @@ export function entryName({ id, name, point }: Named, checker: string | undefine
   return visible(`${name}${checker === name ? '' : ` (${checker})`}${point === undefined ? '' : ` at ${point}`}`);
 }
 
-/** A checker lists only its first anomalies. */
-export const repeatLines = ({ times }: ViolationEntry): string[] =>
-  times > 1 ? [`The run has at least ${plural(times - 1, 'more violation')} like it.`] : [];
+/** Says how often it occurred. A checker lists only its first anomalies. */
+export function repeatLines({ times, result: { search } }: ViolationEntry): string[] {
+  const [failure] = search?.failures ?? [];
+  if (search && failure) return [`It occurred in ${formatCount(failure.trials)} of ${plural(search.trials, 'trial')}.`];
+  return times > 1 ? [`The run has at least ${plural(times - 1, 'more violation')} like it.`] : [];
+}
+
+/** For a run that was shrunk by its steps: its size, and the command that replays the original. */
+export function shrinkageOf(
+  { run, result }: ViolationEntry,
+  finding: Finding,
+): { size: string; original: string } | undefined {
+  const shrunk = shrunkBySteps(result);
+  const file = result.shown?.replayFile;
+  if (shrunk?.run !== run || file === undefined || file === run.replayFile) return undefined;
+  return { size: shrunkSize(shrunk), original: storedReplay(file, finding) };
+}
 
 /** `shop/races`, or `shop/races: race/buy.pay`. */
 export const entryTitle = ({ pattern }: Finding, { name }: Entry): string =>

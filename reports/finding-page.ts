@@ -12,13 +12,15 @@ import type {
 import type { StabilityMap } from '../harness/core/model/stability.ts';
 import type { DocumentCard } from '../harness/core/model/target.ts';
 import type { Nanos, WorldKind } from '../harness/core/model/types.ts';
+import { describeSearch } from '../harness/core/search/trials.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { earliestFirst } from './blame.ts';
 import { type Breakdown, breakdownOf } from './breakdown.ts';
 import { scenarioLines, symptomLines } from './contract.ts';
-import { type Entry, openPointsOf, repeatLines, violationsOf } from './entries.ts';
+import { type Entry, openPointsOf, repeatLines, shrinkageOf, violationsOf } from './entries.ts';
 import {
+  byFailure,
   decisiveVariant,
   displayStatus,
   findingReplay,
@@ -29,6 +31,7 @@ import {
   minSuccessRateText,
   runOf,
   runsOf,
+  shrunkBySteps,
   shrunkSize,
   testReplay,
   testSentence,
@@ -75,6 +78,8 @@ export interface FlawPage {
   readonly fixed?: RunPage;
   /** Each variant's outcomes by node and by action, over all of its operations. */
   readonly breakdowns: Readonly<Partial<Record<VariantName, Breakdown>>>;
+  /** How long each variant took to recover from its faults. Empty without a run. */
+  readonly recovery: string;
   /** The minimized failing run. */
   readonly shrunk?: RunPage;
   /** The size of the original run, and when the failure became inevitable. */
@@ -142,6 +147,12 @@ export function findingPage(finding: Finding, suite: SuiteResult): FindingPage {
     warnings: suite.warnings ?? [],
     others: [
       ...violations.slice(0, 1).flatMap(repeatLines),
+      ...violations
+        .flatMap((entry) => shrinkageOf(entry, finding) ?? [])
+        .map(({ size, original }) => `Shrunk to ${size}, from: \`${original}\``),
+      ...finding.tests.flatMap(({ search, outcome }) =>
+        search && outcome !== 'PASS' ? sentence(describeSearch(search)) : [],
+      ),
       ...symptomLines(finding),
       ...(finding.outcome === 'FAIL'
         ? []
@@ -169,11 +180,14 @@ export function findingPage(finding: Finding, suite: SuiteResult): FindingPage {
   };
 }
 
-/** Each test has a section of the page, and that of the headline's violation comes first. A test of points with several violations has one for each. */
+/** Each test has a section of the page, and that of the headline's violation comes first. A test of points or a search with several violations has one for each. */
 export function sectionsOf(finding: Finding): readonly TestResult[] {
   const first = violationOf(finding);
   const tests = finding.tests.toSorted((a, b) => Number(b === first) - Number(a === first));
   return tests.flatMap((result) => {
+    const parts = byFailure(result);
+    if (parts.length > 1)
+      return parts.map((part, index) => ({ ...part, test: { ...part.test, name: `failure-${index + 1}` } }));
     const failed = result.sweep === undefined ? [] : [...new Set(violationsOf(finding).map(({ run }) => run))];
     if (failed.length < 2) return [{ ...result, ...defined({ shown: failed[0] }) }];
     return failed.map((shown, index) => ({ ...result, shown, test: { ...result.test, name: `failure-${index + 1}` } }));
@@ -184,7 +198,8 @@ const sum = (tests: readonly TestResult[], what: 'operations' | 'faults'): numbe
   tests.reduce((total, result) => total + result[what], 0);
 
 function flawPage(result: TestResult, finding: Finding, suite: SuiteResult): FlawPage {
-  const { test, shown, buggy } = result;
+  const { test, buggy } = result;
+  const shown = runOf(result, 'fixed');
   const decisive = decisiveVariant(result);
   // A run that threw has no result to show.
   const primary = runOf(result) === undefined && buggy?.shown !== undefined ? 'flawed' : decisive;
@@ -205,6 +220,9 @@ function flawPage(result: TestResult, finding: Finding, suite: SuiteResult): Fla
   const { signal, flaw } = test;
   const least = minSuccessRateText([result]);
   const succeeded = least === undefined ? '' : `; ${least} of the operations in each passing run succeeded`;
+  // A test of points has no load, and holds requests on purpose, so its rates and latencies mean nothing.
+  const breakdowns =
+    result.sweep !== undefined ? {} : defined({ flawed: breakdown(buggy?.shown), fixed: breakdown(shown) });
   return {
     name: test.name,
     about: test.about,
@@ -229,9 +247,9 @@ function flawPage(result: TestResult, finding: Finding, suite: SuiteResult): Fla
     ...defined({ resolution: resolutionOf(result, finding) }),
     claims: result.claims ?? [],
     ...defined({ flawed, fixed }),
-    // A test of points has no load, and holds requests on purpose, so its rates and latencies mean nothing.
-    breakdowns: result.sweep !== undefined ? {} : defined({ flawed: breakdown(buggy?.shown), fixed: breakdown(shown) }),
-    ...shrunkOf(result, finding, suite.id),
+    breakdowns,
+    recovery: recoveryText(defined({ flawed, fixed }), breakdowns),
+    ...(shrunkBySteps(result) === undefined && shrunkOf(result, finding, suite.id)),
     primary,
     ...defined({ divergence, stability: result.stability, traffic: shown?.history && trafficOf(shown.history) }),
   };
@@ -253,6 +271,29 @@ const breakdown = (run: RunResult | undefined): Breakdown | undefined =>
     run.history,
     run.verdicts.map(({ checker }) => checker),
   );
+
+function recoveryText(runs: Pick<FlawPage, VariantName>, breakdowns: FlawPage['breakdowns']): string {
+  const texts = (['flawed', 'fixed'] as const).flatMap((variant) => {
+    const run = runs[variant];
+    if (run === undefined) return [];
+    return `${runs.flawed && runs.fixed ? `${run.name}: ` : ''}${recovery(run, breakdowns[variant])}`;
+  });
+  return texts.join(', ');
+}
+
+function recovery({ verdicts }: RunPage, breakdown: Breakdown | undefined): string {
+  // The times are only those of the faults after which an operation succeeded.
+  const outage = verdicts
+    .flatMap(({ anomalies }) => anomalies)
+    .find(({ name }) => ['unavailable', 'no-recovery'].includes(name));
+  if (outage !== undefined) return `did not recover in time (${outage.name})`;
+  const times = (breakdown?.recoveries ?? []).flatMap(({ afterHeal }) => afterHeal ?? []);
+  if (times.length === 0) return 'not measured';
+  const slowest = Math.max(...times);
+  return times.length === 1
+    ? `${durationText(slowest)} after the fault ended`
+    : `at most ${durationText(slowest)} after each of ${times.length} faults ended`;
+}
 
 function resolutionOf({ buggy }: TestResult, { pattern }: Finding): FlawPage['resolution'] {
   const { resolution } = pattern;

@@ -82,9 +82,10 @@ export function markdownSummary(suite: SuiteResult, workspace?: string): string 
     ...(suite.interrupted ? ['Interrupted. These are the results so far.'] : []),
     ...(suite.warnings ?? []).map((warning) => `**Warning:** ${escaped(warning)}`),
     ...changeBlocks(suite),
-    ...urgentEntries(suite, workspace).flatMap(({ status, title, text, replay }) => [
+    ...urgentEntries(suite, workspace).flatMap(({ status, title, text, replay, reproduction }) => [
       `### ${statusGlyph(status)} ${escaped(title)}: ${statusLabel(status)}`,
       escaped(text),
+      ...(reproduction === undefined ? [] : [`<pre>${reproduction.map(escaped).join('\n')}</pre>`]),
       ...(replay === undefined ? [] : [`\`\`\`sh\n${replay}\n\`\`\``]),
     ]),
     ...suite.findings

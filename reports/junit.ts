@@ -86,7 +86,7 @@ function casesOf(finding: Finding, suite: SuiteResult): Case[] {
     seconds: finding.milliseconds / 1000,
     output: [...scenarioLines(finding), ...pointSummary(finding), ...warnings].join('\n'),
   };
-  return [ofPattern, ...others.map((entry) => caseOf(entry))];
+  return [ofPattern, ...others.map((entry) => caseOf(entry, entry.reproduction))];
 }
 
 export function junitText(suite: SuiteResult, exitCode = 0): string {

@@ -21,7 +21,7 @@ import { coverageText } from './partial.ts';
 import { pointReplay, seedReplay, storedReplay } from './replay-command.ts';
 import { anomalyOf } from './run-page.ts';
 import { type DisplayStatus, displayStatuses } from './status.ts';
-import { plural, selectionOf, sentence, type VariantName, visible } from './text.ts';
+import { durationText, plural, selectionOf, sentence, type VariantName, visible } from './text.ts';
 
 export function displayStatus(finding: Finding): DisplayStatus {
   if (finding.accepted !== undefined) return 'known';
@@ -84,8 +84,24 @@ export function violationOf(finding: Finding): TestResult | undefined {
 export const decisiveVariant = ({ failure, buggy, decisiveRun }: TestResult): VariantName =>
   decisiveRun?.variant ?? (failure === 'violation' || buggy?.shown === undefined ? 'fixed' : 'flawed');
 
+/** The run that the reports show. One that was shrunk by its steps stands for its original. */
 export const runOf = (result: TestResult, variant = decisiveVariant(result)): RunResult | undefined =>
-  variant === 'fixed' ? result.shown : result.buggy?.shown;
+  variant === 'fixed' ? (shrunkBySteps(result)?.run ?? result.shown) : result.buggy?.shown;
+
+export const shrunkBySteps = ({ shrunk }: TestResult): ShrunkRun | undefined =>
+  shrunk?.steps === undefined ? undefined : shrunk;
+
+/** Splits a search into one result for each distinct failure. Any other result stays whole. */
+export function byFailure(result: TestResult): readonly TestResult[] {
+  const { search, shrunk: _, ...rest } = result;
+  if (search === undefined || search.failures.length === 0) return [result];
+  return search.failures.map((failure) => ({
+    ...rest,
+    shown: failure.run,
+    search: { ...search, failures: [failure] },
+    ...(failure.shrunk && { shrunk: failure.shrunk }),
+  }));
+}
 
 export const firstAnomaly = (run: RunResult | undefined, result: TestResult): Anomaly | undefined =>
   run && anomalyOf(earliestFirst(run), result);
@@ -95,6 +111,7 @@ export function testSentence(result: TestResult): string {
   const { outcome, failure, because, operations, faults, shrunk, sweep } = result;
   if (outcome === 'PASS' && sweep !== undefined)
     return sentence(sweep.partial ? coverageText([sweep], false) : `no violation at ${pointTotals(sweep)}`);
+  if (outcome === 'PASS' && result.search !== undefined) return sentence(because);
   const proof = result.test.scenario?.steps && measuresOf(result.shown?.verdicts ?? []);
   if (outcome === 'PASS' && proof?.length) return proof.map(sentence).join(' ');
   if (outcome === 'PASS' && !ranBuggy(result)) {
@@ -176,19 +193,24 @@ export function findingReplay(finding: Finding): string | undefined {
   const result = decisiveTest(finding);
   // An error that cannot be traced to a seed has no run to repeat.
   if (result === undefined || (result.outcome === 'ERROR' && result.decisiveRun === undefined)) return undefined;
-  return testReplay(finding, result, decisiveVariant(result), result.decisiveRun?.seed);
+  const seed = result.failure === 'violation' ? shrunkBySteps(result)?.run.seed : undefined;
+  return testReplay(finding, result, decisiveVariant(result), seed ?? result.decisiveRun?.seed);
 }
 
 /** How small a violation was made, and the command that repeats the small run. */
 export function findingShrunk(finding: Finding): { readonly size: string; readonly replay: string } | undefined {
   const result = decisiveTest(finding);
   const shrunk = result?.failure === 'violation' && result.buggy?.shown === undefined ? result.shrunk : undefined;
-  if (shrunk?.run.replayFile === undefined) return undefined;
+  if (shrunk?.run.replayFile === undefined || shrunk.steps !== undefined) return undefined;
   return { size: shrunkSize(shrunk), replay: storedReplay(shrunk.run.replayFile, finding) };
 }
 
 /** `7 of 10 operations, 1 of 2 faults` */
-export function shrunkSize({ run, of }: ShrunkRun): string {
+export function shrunkSize({ run, of, steps, milliseconds = 0, finished }: ShrunkRun): string {
+  if (steps !== undefined) {
+    const size = `${steps} of ${plural(of.steps ?? steps, 'step')}, ${formatCount(run.operations)} of ${plural(of.operations, 'operation')}`;
+    return `${size} (${finished ? 'in' : 'stopped after'} ${durationText(milliseconds * 1e6)})`;
+  }
   const faults = of.faults === 0 ? '' : `, ${run.faults} of ${plural(of.faults, 'fault')}`;
   // The final reads of a service are not part of its script.
   const operations = (run.history && lineageOf(run.history.header).script)?.operations.length ?? run.operations;

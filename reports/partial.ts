@@ -2,8 +2,7 @@
 
 import { formatCount } from '../harness/core/measure/format.ts';
 import type { Finding } from '../harness/core/model/finding.ts';
-import { untestedOf } from '../harness/core/model/verdict.ts';
-import { decideBesideKnown } from '../harness/core/test/decide.ts';
+import { decideBesideKnown, isIncomplete } from '../harness/core/test/decide.ts';
 import { type Sweep, stateTotals, suspicionsOf } from '../harness/core/test/points.ts';
 import { groupsOf } from '../harness/core/util/groups.ts';
 import { plural, sentence, visible } from './text.ts';
@@ -47,7 +46,7 @@ export function partialText(findings: readonly Finding[]): string | undefined {
 export function skippedScenariosText(findings: readonly Finding[]): string | undefined {
   const passed = findings.filter(({ outcome }) => outcome === 'PASS');
   const { length } = passed.flatMap(({ pattern }) => pattern.contract?.skipped ?? []);
-  const incomplete = passed.flatMap(({ tests }) => tests).filter(({ shown }) => untestedOf(shown?.verdicts).length > 0);
+  const incomplete = passed.flatMap(({ tests }) => tests).filter(isIncomplete);
   const counts = [
     ...(length > 0 ? [`${plural(length, 'scenario')} skipped`] : []),
     ...(incomplete.length > 0 ? [`${plural(incomplete.length, 'scenario')} incomplete`] : []),

@@ -20,6 +20,8 @@ export interface SuiteStart {
   readonly world: WorldKind;
   readonly baseSeed: number;
   readonly seeds: number;
+  /** The time of `--search`, in nanoseconds. */
+  readonly search?: number;
   readonly patterns: readonly string[];
   /** The target of each pattern. If given, the terminal summarizes the patterns that pass in one line per target. */
   readonly targets?: Readonly<Record<string, string>>;

@@ -8,7 +8,8 @@ import type { Outcome } from '../harness/core/measure/series.ts';
 import type { RunResult, TestResult } from '../harness/core/model/finding.ts';
 import type { History, Json, Nanos, NodeId, Observation, Operation } from '../harness/core/model/types.ts';
 import type { Anomaly, Validity } from '../harness/core/model/verdict.ts';
-import { unacceptedIn } from '../harness/core/test/known.ts';
+import { showsFailure } from '../harness/core/search/failures.ts';
+import { mostRelevant, unacceptedIn } from '../harness/core/test/known.ts';
 import type { Trace } from '../harness/core/trace/trace.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { memoized } from '../harness/core/util/memoized.ts';
@@ -224,10 +225,15 @@ function causeOf({ verdicts }: RunResult, anomaly: Anomaly | undefined): Pick<Ru
 
 const readable = (anomaly: Anomaly): Anomaly => ({ ...anomaly, because: sentence(anomaly.because) });
 
-export function anomalyOf(run: RunResult | undefined, { test, known }: TestResult): Anomaly | undefined {
+export function anomalyOf(run: RunResult | undefined, { test, known, search }: TestResult): Anomaly | undefined {
   const expected = test.flaw?.expect ?? [];
   const all = run?.verdicts.flatMap(({ anomalies }) => anomalies) ?? [];
-  return mainAnomaly(unacceptedIn(run, known), expected) ?? mainAnomaly(all, expected);
+  const unaccepted = unacceptedIn(run, known);
+  // One trial can be the example of several failures.
+  const [failure] = search?.failures ?? [];
+  const own = failure && mostRelevant(all, known).filter((anomaly) => showsFailure(anomaly, failure.anomaly));
+  if (failure && own?.length) return mainAnomaly(own, [failure.anomaly]);
+  return mainAnomaly(unaccepted, expected) ?? mainAnomaly(all, expected);
 }
 
 /** The outcomes of all operations, including those omitted from the page. */

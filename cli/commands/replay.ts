@@ -10,8 +10,14 @@ import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { withRecordedConfig } from '../../controller/configuration/replay.ts';
 import type { Context } from '../../controller/context.ts';
-import { openProject, refuseOtherScenario, type SelectedPattern } from '../../controller/lookup.ts';
-import { flagsOf, overridesOf, resolveSettings } from '../../controller/options/options.ts';
+import {
+  openProject,
+  type Project,
+  refuseOtherScenario,
+  type SelectedPattern,
+  withNodes,
+} from '../../controller/lookup.ts';
+import { flagsOf, overridesOf, type ResolvedSettings, resolveSettings } from '../../controller/options/options.ts';
 import { knownViolations } from '../../controller/results/outcome.ts';
 import { describeProvenance, provenanceOf } from '../../controller/results/provenance.ts';
 import { publish, type Request } from '../../controller/results/publish.ts';
@@ -25,9 +31,10 @@ import {
 import { slowProgress } from '../../controller/screen.ts';
 import { lineageOf } from '../../harness/core/codec/header.ts';
 import { encodeRun } from '../../harness/core/codec/results.ts';
+import { storedRoundsOf } from '../../harness/core/measure/episodes.ts';
 import type { Finding, RunResult } from '../../harness/core/model/finding.ts';
 import type { Target } from '../../harness/core/model/target.ts';
-import type { WorldKind } from '../../harness/core/model/types.ts';
+import type { History, WorldKind } from '../../harness/core/model/types.ts';
 import { mustPass, variantLabel, variantOf } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { historyName, readHistory } from '../../harness/histories/store.ts';
@@ -38,7 +45,7 @@ import { type Overrides, withKnown } from '../../harness/run/run-config.ts';
 import { findingOfRuns } from '../../harness/suite/results/single-runs.ts';
 import { storedRun } from '../../harness/suite/runners/stored-run.ts';
 import type { BreakFlags } from '../replay/breakpoint.ts';
-import { episodeToRepeat, noEpisodes } from '../replay/episode.ts';
+import { episodeToRepeat, noEpisodes, playingStored } from '../replay/episode.ts';
 import { argumentsOf, inWorld, namedRun, type OriginFlags, recordedRun } from '../replay/origin.ts';
 import { refuseOptions, refuseWorld } from '../replay/refusals.ts';
 import { createReplayCheck } from '../replay/replay-check.ts';
@@ -68,7 +75,23 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   }
   const asked = resolveSettings({ ...flags, seed: undefined, variant: undefined }, context.variables, {
     ...opened.config,
+    // Stored rounds have their own length and nodes.
+    ...(storedRoundsOf(stored) && { duration: undefined, nodes: undefined }),
   });
+  const resized = withNodes(opened, asked.settings.nodes ?? stored?.header.nodes.length);
+  if (flags.seeds === undefined) return replayOnce(context, { what, stored, opened: resized, asked }, flags);
+  return (await import('../replay/many-timings.ts')).replayWithSeeds(context, resized, what, stored, flags);
+}
+
+interface Replayed {
+  /** The argument of the command. */
+  readonly what: string;
+  readonly stored: History | undefined;
+  readonly opened: Project;
+  readonly asked: ResolvedSettings;
+}
+
+async function replayOnce(context: Context, { what, stored, opened, asked }: Replayed, flags: Flags): Promise<number> {
   const { project, resolved, flags: systemFlags } = withRecordedConfig(context, opened, asked, stored?.header ?? what);
   const { settings, origins } = resolved;
   function originWith(overrides: Overrides): Origin {
@@ -82,7 +105,7 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   }
   const episode = episodeToRepeat(flags.episode, originWith({}), stored);
   const changes = { ...overridesOf(settings), ...defined({ episode }) };
-  const origin = originWith(changes);
+  const origin = originWith({ ...changes, ...playingStored(stored, flags.episode, changes) });
   const { pattern, test, seed, world, overrides = {} } = origin;
   const nodes = origin.nodes ?? overrides.nodes;
   const [chosen] = onImage([{ target: origin.target, pattern }], settings.image, { nodes }) as [SelectedPattern];
@@ -156,7 +179,12 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
       return original === undefined ? replayed.run : checkReplayedFaults(replayed.run, original);
     });
     // A run that came from a file can only be replayed from a file.
-    const runs = { [variantOf(test)]: { ...run, ...(stored && { replayFile: resolve(store.folder, file) }) } };
+    const runs = {
+      [variantOf(test)]: {
+        ...run,
+        ...((stored ?? storedRoundsOf(run.history)) && { replayFile: resolve(store.folder, file) }),
+      },
+    };
     const differing = differences.length > 0 && { 'differs from the recorded run': differences.join('; ') };
     return {
       findings: [findingOfRuns({ ...chosen, test, runs, interrupted: signal.aborted })],

@@ -7,7 +7,14 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Context } from '../../controller/context.ts';
-import { findPattern, openProject, type Project, refuseOtherScenario, testNamed } from '../../controller/lookup.ts';
+import {
+  findPattern,
+  openProject,
+  type Project,
+  refuseOtherScenario,
+  testNamed,
+  withNodes,
+} from '../../controller/lookup.ts';
 import { resolveSettings } from '../../controller/options/options.ts';
 import * as read from '../../controller/options/values.ts';
 import { differences } from '../../controller/results/provenance.ts';
@@ -15,9 +22,11 @@ import { publish, type Request } from '../../controller/results/publish.ts';
 import { worldFlags } from '../../controller/running/simulated-services.ts';
 import { overwrite } from '../../controller/screen.ts';
 import { encodeVariant } from '../../harness/core/codec/commands.ts';
+import { storedRoundsOf } from '../../harness/core/measure/episodes.ts';
 import { seconds } from '../../harness/core/model/define.ts';
 import { type Finding, pointOfNoReturn, type ShrunkRun } from '../../harness/core/model/finding.ts';
 import { hasNodeCode, isSystem } from '../../harness/core/model/target-kinds.ts';
+import type { History } from '../../harness/core/model/types.ts';
 import { relevantNames } from '../../harness/core/test/known.ts';
 import { expects, inVariant, mustPass, type Test, variantOf } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
@@ -36,6 +45,7 @@ import { drawnSettings, runScript } from '../../harness/suite/shrink/seeded-scri
 import { shrink as shrinkRun } from '../../harness/suite/shrink/shrink.ts';
 import { storedReplay } from '../../reports/replay-command.ts';
 import { type ShrinkSummary, shrinkText } from '../output/shrink-text.ts';
+import { shrinkSteps } from '../replay/shrink-steps.ts';
 import { storedHistory } from '../stored-history.ts';
 
 interface Flags {
@@ -61,13 +71,20 @@ interface Original {
 
 export async function shrink(context: Context, what: string, flags: Flags): Promise<number> {
   const { signal, stderr } = context;
-  const project = await openProject(context.folder, flags.config);
-  const { settings } = resolveSettings({ out: flags.out }, context.variables, { ...project.config });
+  const opened = await openProject(context.folder, flags.config);
+  const { settings } = resolveSettings({ out: flags.out }, context.variables, { ...opened.config });
   const limit = flags.limit === undefined ? undefined : read.duration(flags.limit, '--limit');
   const path = resolve(context.folder, await storedHistory(context, what, flags.config));
-  const { config, run } = await (existsSync(path)
-    ? fromFile(context, project, path, flags)
+  const recorded = existsSync(path) ? readHistory(path).history : undefined;
+  if (recorded !== undefined) refuseOtherScenario(recorded.header, flags.scenario);
+  const project = withNodes(opened, recorded?.header.nodes.length);
+  const options = { what, project, settings, limit, json: flags.json };
+  if (recorded && storedRoundsOf(recorded)) return shrinkSteps(context, recorded, options);
+  const { config, run } = await (recorded
+    ? fromFile(context, project, recorded)
     : fromPattern(context, project, what, flags));
+  if (storedRoundsOf(run.history)) return shrinkSteps(context, run.history, options);
+  if (run.history.header.linux !== undefined) await refuseLinuxPrograms(config);
   const { target, pattern, test } = config;
   const variant = variantOf(test);
   const isService = isSystem(target);
@@ -173,9 +190,7 @@ function anomalyOf({ verdicts, history, valid, seed }: FullRunResult, test: Test
 }
 
 /** A history from Docker is repeated in the simulator, and must fail there too. */
-async function fromFile({ stderr }: Context, { registry }: Project, file: string, flags: Flags): Promise<Original> {
-  const { header } = readHistory(file).history;
-  refuseOtherScenario(header, flags.scenario);
+async function fromFile({ stderr }: Context, { registry }: Project, { header }: History): Promise<Original> {
   const { overrides = {}, nodes: _, sourceWorld: __, ...origin } = originOf(header, registry);
   const scenario = { ...scenarioOf(origin.test, 'sim', overrides), nodes: header.nodes.length };
   const original = await simulate({
@@ -233,7 +248,7 @@ async function simulate(config: Original['config']): Promise<Original> {
   }
   const { target } = config;
   const isSimulatedService = isSystem(target) && target.worlds.includes('sim');
-  if (isSimulatedService) await refuseLinuxPrograms(config);
+  if (isSimulatedService && !config.scenario.steps?.hasEpisodes) await refuseLinuxPrograms(config);
   if (hasNodeCode(target) || isSimulatedService) return { config, run: await runOnce(config) };
   throw new HarnessError({
     code: 'no-match',
@@ -248,7 +263,8 @@ async function refuseLinuxPrograms({ target, settings }: RunConfig): Promise<voi
   if (Object.values(plans).every(({ kind }) => kind !== 'linux')) return;
   throw new HarnessError({
     code: 'no-match',
-    message: 'A run of Linux programs cannot be shrunk, because any edit changes the order of their threads.',
+    message:
+      'A run of Linux programs cannot be shrunk without stored steps, because any edit changes the order of their threads.',
     hint: "The run's report shows the operations that prove the failure.",
   });
 }

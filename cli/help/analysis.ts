@@ -24,7 +24,11 @@ export const debugCommands: Commands = {
       option('--seed <seed>', 'Use this seed, as printed by `pitchpole run`'),
       option(
         '--episode <number>',
-        'Repeat this episode of a generated history until it fails, for at most --duration (default: 10m)',
+        'Repeat this round of a generated history until it fails, for at most --duration (default: 10m)',
+      ),
+      option(
+        '--seeds <count>',
+        'Play the stored steps of a generated history on this many fresh clusters, each with other timings, and count the failures',
       ),
       flaw,
       scenario,
@@ -47,6 +51,7 @@ export const debugCommands: Commands = {
       'pitchpole replay consensus/split-brain --variant buggy --seed 0x5eed1a7e',
       `pitchpole replay ${storedHistory}`,
       `pitchpole replay ${storedHistory} -w docker`,
+      'pitchpole replay kv-generated.shrunk.jsonl --seeds 50',
       'pitchpole replay shop/actions-kill --seed 0x5eed1a7e -w sim --break-at op17',
     ],
     load: async () => (await import('../commands/replay.ts')).replay,
@@ -54,7 +59,7 @@ export const debugCommands: Commands = {
   shrink: {
     summary: 'Reduce a failing run to a minimal one (simulator only)',
     details:
-      'Removes operations, faults and nodes for as long as the same anomaly still occurs. The result is a history file that `pitchpole replay` can repeat.',
+      'Removes operations, faults and nodes for as long as the same anomaly still occurs. A generated history loses rounds and steps instead, even one from containers. The result is a history file that `pitchpole replay` can repeat.',
     argument: ['<pattern|history>', 'A pattern, or the history file of a failing run'],
     options: [
       config,
@@ -62,7 +67,10 @@ export const debugCommands: Commands = {
       flaw,
       scenario,
       variant,
-      option('--limit <time>', 'Stop shrinking after this long (default: 10s, or 1m for a service)'),
+      option(
+        '--limit <time>',
+        'Stop shrinking after this long (default: 10s, 1m for a service, 90s for a generated history)',
+      ),
       option('--no-futures', 'Skip the search for when the failure became inevitable, as is always done for a service'),
       ...settings('out'),
       json,

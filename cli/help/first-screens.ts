@@ -36,7 +36,7 @@ Test your application for races and half-done work, next to its Compose file:
   $ pitchpole run --budget 5m -- pytest tests/api
 Test your own mechanism, after \`pitchpole new kv --implements consensus\`:
   $ pitchpole run kv
-  $ pitchpole run kv/split-brain --seeds 10
+  $ pitchpole run kv/generated --search 10m
 Without a command or a config file, it runs the built-in tests in the simulator.
 
 Options:

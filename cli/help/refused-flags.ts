@@ -6,7 +6,10 @@ import type { HelpTable } from './command.ts';
 const titles: Readonly<Record<Scope, string>> = {
   points: 'Tests of points: `races`, `all-or-nothing`, `crash-points`, `crash-states`, and `-- <command>`',
   'written-points': 'Tests of points without a test suite',
-  contract: 'The scenarios of `implements` (the pattern `generated` does take --duration)',
+  contract:
+    'The scenarios of `implements` (the pattern `generated` does take --duration, and --search with --keep-going)',
+  'named-nodes': 'The scenarios of a service that lists its nodes by name',
+  search: 'The pattern `generated` with --search',
   load: 'Tests under load: the other tests of a service, and most built-in patterns',
   steps: 'Built-in patterns that play a scenario, such as `vitess/reshard`',
   configuration: 'The test of a configuration, with --system-config',

@@ -20,6 +20,7 @@ const notInTest: readonly SettingName[] = [
   'workload',
   'grep',
   'scenario',
+  'search',
   'guided',
   'variant',
   'set',

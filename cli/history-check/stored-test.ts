@@ -1,7 +1,7 @@
 /** Finds the definition of the test that produced a stored history, also if `pitchpole list` does not have it. */
 
 import { buildRegistry, loadBuiltInTargets, type Registry } from '../../controller/build-registry.ts';
-import type { Project } from '../../controller/lookup.ts';
+import { type Project, withNodes } from '../../controller/lookup.ts';
 import type { RecordedConfig } from '../../harness/configuration/configure.ts';
 import { lineageOf } from '../../harness/core/codec/header.ts';
 import type { Target } from '../../harness/core/model/target.ts';
@@ -16,7 +16,7 @@ import { ownProgram } from '../../targets/programs/program.ts';
  * @throws HarnessError for the test of a configuration whose files are missing or have changed
  */
 export async function registryWithTest(project: Project, header: HistoryHeader, folder: string): Promise<Registry> {
-  const { registry } = project;
+  const { registry } = withNodes(project, header.nodes.length);
   if (header.pattern === undefined || findTest(registry, lineageOf(header)) !== undefined) return registry;
   const withTarget = (target: Target): Registry => ({ ...registry, targets: { [target.name]: target } });
   if (header.world === 'process') return withTarget(ownProgram('', header.workload).target);

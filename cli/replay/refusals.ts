@@ -20,7 +20,7 @@ export function refuseOptions(
   // A replay accepts the flags of the load for every kind of test.
   refuseInapplicable([testSubject(chosen, world)], resolved, ['image', 'allowSuiteFailure']);
   refuseInapplicable([worldSubject(world)], resolved, ['build']);
-  warnOfIgnored(context, [testSubject(chosen, world)], resolved);
+  warnOfIgnored(context, [testSubject(chosen, world, settings)], resolved);
   refuseUnknownSettings(chosen.target, overridesOf(settings).set);
   refuseNemeses(settings, project);
   refuseWorkload(settings, [chosen], project);

@@ -7,7 +7,6 @@ import type { History, HistoryHeader, Provenance } from '../../harness/core/mode
 import { variantOf } from '../../harness/core/test/test.ts';
 import type { Origin } from '../../harness/run/replay.ts';
 import type { FullRunResult } from '../../harness/run/run.ts';
-import { runOf } from '../../reports/model.ts';
 
 export interface ReplayCheckOptions {
   /** The folder of all runs. */
@@ -75,8 +74,8 @@ function hasRecordedHash(
 ): boolean {
   const hashes = findings
     .filter((finding) => finding.world === 'sim' && (finding.flags ?? []).join(' ') === flags.join(' '))
-    .flatMap(({ tests }) => tests.filter(({ test }) => test.name === origin.test.name))
-    .flatMap((result) => runOf(result, variantOf(origin.test)) ?? [])
+    .flatMap(({ tests }) => tests.filter(({ test, search }) => test.name === origin.test.name && search === undefined))
+    .flatMap(({ shown, buggy }) => (variantOf(origin.test) === 'fixed' ? shown : buggy?.shown) ?? [])
     .filter(({ seed }) => seed === run.seed)
     .map(({ hash }) => hash);
   return hashes.length === 0 || hashes.includes(run.hash);

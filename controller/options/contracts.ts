@@ -2,14 +2,12 @@
 import { formatDuration } from '../../harness/core/measure/format.ts';
 import type { Control } from '../../harness/core/model/target.ts';
 import type { Nanos } from '../../harness/core/model/types.ts';
-import { kindOfPattern, testsOf } from '../../harness/core/test/test.ts';
+import { isOpenEnded, kindOfPattern, testsOf } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import type { SelectedPattern } from '../lookup.ts';
 import { longFlagOf, type ResolvedSettings, type Settings } from './options.ts';
 import { fixedBySteps } from './restrictions.ts';
 import { noSuch } from './values.ts';
-
-export const isOpenEnded = ({ scenario }: Control): boolean => scenario.steps?.isOpenEnded === true;
 
 const durationOf = (control: Control, { duration }: Settings): Nanos =>
   isOpenEnded(control) && duration !== undefined ? duration : control.scenario.duration;

@@ -10,6 +10,7 @@ interface WrittenAs {
   seed: number | string;
   variant: 'buggy' | 'flawed' | 'fixed' | 'both';
   duration: string;
+  search: string;
   nodes: number | string | readonly string[];
   faultPlan: string | FaultPlanInput | readonly FaultPlanInput[];
   reporter: string | readonly string[];

@@ -1,11 +1,10 @@
 /** Refuses the settings that a run would ignore. */
 import type { WorldKind } from '../../harness/core/model/types.ts';
-import { kindOfPattern } from '../../harness/core/test/test.ts';
+import { isOpenEnded, kindOfPattern } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import type { Context } from '../context.ts';
 import type { SelectedPattern } from '../lookup.ts';
 import { isSimulatedService } from '../running/simulated-services.ts';
-import { isOpenEnded } from './contracts.ts';
 import { longFlagOf, type ResolvedSettings, type SettingName, type Settings, table } from './options.ts';
 import { runsSuite } from './points.ts';
 import { type Quantifier, restrictions, type Scope, withoutEffect } from './restrictions.ts';
@@ -22,17 +21,21 @@ interface Subject {
 
 export const worldSubject = (world: WorldKind): Subject => ({ name: `-w ${world}`, scopes: [world] });
 
-export function testSubject(selected: SelectedPattern, world: WorldKind): Subject {
-  const { pattern } = selected;
+export function testSubject(
+  selected: SelectedPattern,
+  world: WorldKind,
+  { search, nodes }: Partial<Settings> = {},
+): Subject {
+  const { target, pattern } = selected;
   const kind = kindOfPattern(pattern);
   const scopes: Scope[] = [kind];
   if (isSimulatedService(selected, world)) scopes.push('simulated-service');
   if (kind === 'points' && !runsSuite(pattern)) scopes.push('written-points');
-  return {
-    name: pattern.id,
-    scopes,
-    alsoTakes: pattern.controls?.some(isOpenEnded) ? ['duration'] : [],
-  };
+  const isResized = nodes !== undefined && nodes !== target.defaultNodes;
+  if (kind === 'contract' && isResized && target.withNodes === undefined) scopes.push('named-nodes');
+  if (!pattern.controls?.some(isOpenEnded)) return { name: pattern.id, scopes };
+  if (search === undefined) return { name: pattern.id, scopes, alsoTakes: ['duration'] };
+  return { name: pattern.id, scopes: [...scopes, 'search'], alsoTakes: ['duration', 'search', 'keepGoing'] };
 }
 
 /** Only a flaw has a buggy variant, and the nodes of a Compose file do not follow `--nodes`. */

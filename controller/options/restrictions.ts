@@ -8,8 +8,16 @@ import type { SettingName } from './options.ts';
 import type { Group } from './row.ts';
 import { table } from './table.ts';
 
-/** What a test is, or where it runs. `written-points` is a test of points whose requests do not come from a suite. */
-export type Scope = PatternKind | WorldKind | 'written-points' | 'simulated-service' | 'configuration';
+/** What a test is, or where it runs. `written-points` is a test of points whose requests do not come from a suite. `named-nodes` is a contract
+ * that cannot have the number of nodes that was asked for. */
+export type Scope =
+  | PatternKind
+  | WorldKind
+  | 'written-points'
+  | 'simulated-service'
+  | 'configuration'
+  | 'search'
+  | 'named-nodes';
 
 /** Of the chosen tests, how many must be unable to take a setting before it is refused. */
 export type Quantifier = 'any' | 'all';
@@ -51,6 +59,7 @@ export const restrictions: readonly Restriction[] = [
       'lastFailed',
       'shard',
       'guided',
+      'search',
       'sabotage',
       'stopEarly',
       'against',
@@ -118,6 +127,28 @@ export const restrictions: readonly Restriction[] = [
     hint: 'Remove it, or choose a service with `implements`.',
   },
   {
+    settings: ['search'],
+    notFor: ['load', 'steps', 'contract', 'points', 'process'],
+    refusesFlag: 'all',
+    problem: () => 'does not apply: none of the chosen tests generates histories',
+    hint: 'Remove it, or choose the pattern `generated` of a service with `implements`.',
+  },
+  {
+    settings: ['seeds', 'repeat'],
+    notFor: ['search'],
+    refusesFlag: 'all',
+    problem: () => 'does not apply to a search, which takes new seeds until its time is over',
+    hint: 'Remove it, or remove --search and the setting `search`.',
+  },
+  {
+    settings: ['nodes'],
+    notFor: ['named-nodes'],
+    refusesFlag: 'any',
+    refusesValue: 'all',
+    problem: (test) => `does not apply to ${test}, whose service has a fixed list of nodes`,
+    hint: 'Change that list, or write `nodes: 3` and let `container: (node, nodes) => …` name the peers.',
+  },
+  {
     settings: ['point', 'action', 'points', 'keepGoing'],
     notFor: ['load', 'steps', 'contract'],
     refusesFlag: 'all',
@@ -152,7 +183,14 @@ export const restrictions: readonly Restriction[] = [
     problem: (test) => `does not apply to ${test}, which sends its own requests and faults, on one seed`,
   },
   {
-    settings: fixedBySteps,
+    settings: ['nodes'],
+    notFor: ['steps'],
+    refusesFlag: 'any',
+    refusesValue: 'all',
+    problem: (test) => `does not apply to ${test}, whose steps need their own nodes`,
+  },
+  {
+    settings: fixedBySteps.filter((name) => name !== 'nodes'),
     notFor: ['steps', 'contract'],
     refusesFlag: 'any',
     refusesValue: 'all',
@@ -168,6 +206,7 @@ export const withoutEffect: Readonly<Partial<Record<Scope, readonly SettingName[
   configuration: ['point', 'action', 'points', 'budget', 'keepGoing'],
   // `run` refuses these, and `replay` does not.
   contract: ['rate', 'nemesis', 'faultPlan'],
+  'named-nodes': ['nodes'],
 };
 
 export const settingsNotFor = (scope: Scope): SettingName[] =>

@@ -142,7 +142,10 @@ const points = inGroup('Points', {
     '--list',
     'Start the service and print the IDs of its points, without trying them. With `implements`, print the scenarios and their lengths',
   ),
-  keepGoing: toggle('--keep-going', 'Try all remaining points after one has failed, with a restart if needed'),
+  keepGoing: toggle(
+    '--keep-going',
+    'Try all remaining points after one has failed, with a restart if needed. With --search, go on after a failure and list each distinct one',
+  ),
   allowSuiteFailure: toggle(
     '--allow-suite-failure',
     'If your test suite fails and nothing is found, report a partial pass instead of an inconclusive result',
@@ -162,6 +165,13 @@ const execution = inGroup('Execution', {
     about: 'Run each test with this many seeds',
     read: read.wholeNumber(1, 1_000_000),
     fallbackText: '8 in sim (3 for services and for all built-in patterns at once, 40 for packages), 1 in docker',
+  }),
+  search: optional({
+    flags: '--search <time>',
+    about:
+      'Search with the pattern `generated` for this much real time, such as 10m, on all cores. Shrinking a failure takes up to 90s more',
+    read: read.duration,
+    fallbackText: 'one run for each seed',
   }),
   guided: {
     ...toggle('--guided', 'Use coverage-guided search: mutate the faults of runs that reach new behavior (sim only)'),

@@ -51,8 +51,9 @@ const isPartial = (finding: Finding): boolean =>
   decideBesideKnown(finding).kind === 'partial';
 
 /** If most runs were inconclusive, nothing is known. For an application one is enough, because it may have met a rare bug. */
-function isUndecided({ test, outcome, tried, inconclusive, buggy }: TestResult, target: string): boolean {
+function isUndecided({ test, outcome, tried, inconclusive, buggy, search }: TestResult, target: string): boolean {
   if (outcome !== 'INCONCLUSIVE') return false;
+  if (search !== undefined) return true;
   if (tried === 0) return (buggy?.shown?.valid ?? 'unknown') === 'unknown';
   return test.scenario.workload === actionsWorkload(target) ? inconclusive > 0 : 2 * inconclusive > tried;
 }

@@ -127,7 +127,14 @@ async function runAndStore(context: Context, request: Request, produce: Produce)
   context.signal.addEventListener('abort', interrupt);
   if (context.signal.aborted) interrupt();
   const resume = request.resumeCommand?.(store.folder);
-  const start = { version, world, baseSeed, seeds, patterns, ...defined({ shard, targets, resume }) };
+  const start = {
+    version,
+    world,
+    baseSeed,
+    seeds,
+    patterns,
+    ...defined({ shard, targets, resume, search: request.search }),
+  };
   try {
     for (const reporter of reporters) reporter.start(start);
     const produced = await produce({

@@ -25,6 +25,7 @@ const storedSettings: readonly SettingName[] = [
   'scenario',
   'seed',
   'seeds',
+  'search',
   'variant',
   'guided',
   'sabotage',
@@ -54,7 +55,7 @@ export function findStopped(
     throw new HarnessError({
       code: 'bad-input',
       message: `There is no interrupted run in \`${root}\`.`,
-      hint: 'Only simulator runs can be resumed. Use --out to look in another folder.',
+      hint: 'Only simulator runs without --search can be resumed. Use --out to look in another folder.',
     });
   }
   const path = resolve(root, named);
@@ -79,6 +80,7 @@ export function findStopped(
       out: dirname(path),
       ...stored,
       world: 'sim',
+      search: undefined,
       scenario: progress.scenario,
       seed,
       seeds,

@@ -3,7 +3,7 @@
 import { createHash, randomInt } from 'node:crypto';
 import type { Finding, Shard, SuiteResult } from '../../harness/core/model/finding.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
-import { kindOfPattern } from '../../harness/core/test/test.ts';
+import { isOpenEnded, kindOfPattern } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
@@ -16,6 +16,7 @@ import type { WorldFactory } from '../../harness/run/run.ts';
 import type { Overrides } from '../../harness/run/run-config.ts';
 import { overridesOfPoints } from '../../harness/suite/runners/point-runner.ts';
 import { runSuite } from '../../harness/suite/suite.ts';
+import type { SearchPlan } from '../../harness/suite/trials/search.ts';
 import { type SuiteStart, targetsOf } from '../../reports/reporter.ts';
 import type { Context } from '../context.ts';
 import type { Project, SelectedPattern } from '../lookup.ts';
@@ -52,6 +53,8 @@ export interface SuiteRequest extends Partial<Simulation> {
   readonly program?: { readonly createWorld: WorldFactory; readonly flags: readonly string[] };
   readonly configuration?: ConfigurationTest;
   readonly shortcut?: Shortcut | undefined;
+  /** For `replay --seeds`: the steps to play, and the arguments of that command. */
+  readonly stored?: { readonly plan: SearchPlan; readonly command: readonly string[] } | undefined;
   /** The second suite of `--against`. */
   readonly isBaseline?: boolean;
 }
@@ -85,7 +88,8 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
     stopped?.progress.shard ?? (settings.shard === undefined ? undefined : shardOf(settings.shard, variables));
   const baseSeed = settings.seed ?? seedFor(shard !== undefined, variables);
   const overrides = overridesOf(settings);
-  const isResumable = searchesSeeds({ ...request, chosen });
+  const search = searchOf(request);
+  const isResumable = search === undefined && searchesSeeds({ ...request, chosen });
   const resumeCommand = (folder: string): string =>
     ['npx pitchpole run --resume', shellWord(folder), ...configFlags(project.configFile)].join(' ');
   const wanted: Request = {
@@ -96,6 +100,7 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
     baseSeed,
     seeds,
     ...defined({ shard, targets: summarized(request) }),
+    ...(search?.kind === 'timed' && { search: search.time }),
     ...(isResumable && { resumeCommand }),
     patterns: reported.map(({ pattern }) => pattern.id),
     alsoWrites: configuration === undefined ? [] : chosen.map(({ target }) => `${target.name}/config-start`),
@@ -136,7 +141,7 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
       shrinkFirst: settings.bail,
       registry: project.registry,
       registryUrl: project.url,
-      ...defined({ workers, shard, resume: stopped?.progress }),
+      ...defined({ workers, shard, search, resume: stopped?.progress }),
       ...defined({ createDockerWorld: clusters?.createWorld ?? program?.createWorld }),
       ...(sabotage ? { tries: Math.max(seeds, sabotageTries[world]) } : {}),
       // Each kept cluster replaces the previous one, so they must run one at a time.
@@ -152,6 +157,11 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
     const suite = started?.complete(tested) ?? tested;
     return compact === undefined ? suite : { ...suite, findings: suite.findings.map(compact.withFiles) };
   });
+}
+
+function searchOf({ stored, chosen, settings: { search: time, keepGoing } }: SuiteRequest): SearchPlan | undefined {
+  const canSearch = chosen.some(({ pattern }) => pattern.controls?.some(isOpenEnded));
+  return time !== undefined && canSearch ? { kind: 'timed', time, keepGoing } : stored?.plan;
 }
 
 /** The live display would erase what a user's suite prints. */
@@ -234,13 +244,16 @@ function groupOf({ against, image = '' }: Settings, baseSeed: number, shard: Sha
 
 /** The command line, for the report. */
 function commandOf(request: SuiteRequest, overrides: Overrides): string[] {
-  const { settings, stopped, chosen, project, shortcut } = request;
+  const { settings, stopped, chosen, project, shortcut, stored } = request;
+  if (stored !== undefined) return [...stored.command];
+  const search = searchOf(request);
   if (shortcut !== undefined)
     return [...shortcut.command, ...pointFlags(settings), ...shortcutFlags(request, settings.seed)];
   return [
     'run',
     ...(stopped === undefined ? request.filters : ['--resume', stopped.id]),
     ...(settings.scenario === undefined || stopped !== undefined ? [] : ['--scenario', shellWord(settings.scenario)]),
+    ...(search?.kind === 'timed' ? ['--search', `${search.time / 1e9}s`] : []),
     ...(settings.guided ? ['--guided'] : []),
     ...(settings.sabotage && stopped === undefined ? ['--sabotage'] : []),
     ...pointFlags(settings),

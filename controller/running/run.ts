@@ -14,6 +14,7 @@ import {
   type SelectedPattern,
   selectPatterns,
   warnOfUnknownKeys,
+  withNodes,
 } from '../lookup.ts';
 import { settleWithNames } from '../maelstrom/node-names.ts';
 import { asProgram } from '../maelstrom/options.ts';
@@ -86,11 +87,12 @@ export async function run(
   }
   // These are wrong in this world even if no test matches.
   refuseInapplicable([worldSubject(asked.world)], settled, ['guided', 'repeat', ...programSettings]);
-  const { chosen, settings } = select(project, filters, { ...settled, settings: asked }, failed?.patterns);
-  return runSelection(context, { ...settled, project, chosen, settings, filters });
+  const resized = withNodes(project, asked.nodes);
+  const { chosen, settings } = select(resized, filters, { ...settled, settings: asked }, failed?.patterns);
+  return runSelection(context, { ...settled, project: resized, chosen, settings, filters });
 }
 
-interface Request extends Selection, Pick<ResolvedSettings, 'origins'> {
+interface Request extends Selection, Pick<ResolvedSettings, 'origins'>, Pick<SuiteRequest, 'stored'> {
   readonly project: Project;
   readonly filters: readonly string[];
   readonly shortcut?: Shortcut;
@@ -105,7 +107,7 @@ export async function runSelection(context: Context, request: Request): Promise<
   const chosen = withinBudget(underFlags(selected, filters, request, log), settings);
   const { image, against, nodes } = settings;
   const tests = chosen.map((selected) => ({
-    ...testSubject(selected, settings.world),
+    ...testSubject(selected, settings.world, settings),
     alsoIgnores: ignoredSettings(selected, settings),
   }));
   refuseInapplicable(tests, request);
@@ -142,6 +144,7 @@ export async function runSelection(context: Context, request: Request): Promise<
     const { result, exitCode } = await runChosen(context, {
       settings,
       shortcut,
+      stored: request.stored,
       chosen: runnable,
       leftOut: namedButLeftOut(project, filters, { chosen, settings }),
       project,
@@ -189,10 +192,11 @@ async function resumeRun(
   settled: ResolvedSettings,
   filters: readonly string[],
   run: string | true,
-  project: Project,
+  opened: Project,
 ): Promise<number> {
   const stopped = findStopped(context, settled, filters, run);
   const { settings } = stopped;
+  const project = withNodes(opened, settings.nodes);
   const chosen = withScenario(
     selectPatterns(project.registry, stopped.progress.patterns, undefined),
     settings.scenario,
@@ -204,13 +208,14 @@ async function resumeRun(
 
 /** The patterns that did not pass in the last run, and the seeds that it used. */
 function lastFailed({ folder }: Context, { settings, origins }: ResolvedSettings) {
-  const { findings, baseSeed, seeds } = lastResult(folder, settings);
+  const { findings, baseSeed, seeds, asked } = lastResult(folder, settings);
   const patterns = findings
     .filter(({ outcome, untested }) => untested || (outcome !== 'SKIPPED' && outcome !== 'PASS'))
     .map(({ pattern }) => pattern.id);
   const own = {
     ...(origins.seed === 'default' ? { seed: baseSeed } : {}),
     ...(origins.seeds === 'default' ? { seeds } : {}),
+    ...(origins.search === 'default' ? { search: asked?.search } : {}),
   };
   return { patterns, seeds: own, suite: findings[0]?.provenance?.suite };
 }

@@ -36,8 +36,13 @@ import { applicationOfSuite } from './suite.ts';
  * Defines a target for a service that runs in containers, in the simulator, or in both.
  *
  * @param leaderCheck the checker that `leads` turns on
+ * @param size the number of nodes in the tests of `implements`. Default: that of the definition
  */
-export function defineService(definition: Service, leaderCheck?: Checker): Target & { readonly definition: Service } {
+export function defineService(
+  definition: Service,
+  leaderCheck?: Checker,
+  size?: number,
+): Target & { readonly definition: Service } {
   refuseUnknownKeys('`defineService`', definition, Object.keys(serviceKeys));
   const module = resolveModule(definition);
   const expanded = module?.service ?? definition;
@@ -90,12 +95,12 @@ export function defineService(definition: Service, leaderCheck?: Checker): Targe
       worlds,
       stubs,
       contracts,
-      nodes: members,
-      clientNodes: contracts.length === 0 ? [] : clientNodesOf(nodes),
+      nodes: size === undefined ? members : Object.keys(nodes.roles(size)),
+      clientNodes: contracts.length === 0 ? [] : clientNodesOf(nodes.roles(size ?? nodes.defaultNodes)),
       hasHelpers: () => helperIds().length > 0,
       hasLeads: leads !== undefined,
       http: service.http ?? {},
-      scenario: sharedWithContracts(service),
+      scenario: { ...sharedWithContracts(service), ...defined({ nodes: size }) },
       ...defined({ moduleExports: module?.used }),
     },
     general.patterns,
@@ -108,6 +113,18 @@ export function defineService(definition: Service, leaderCheck?: Checker): Targe
     worlds,
     ...nodes,
     ...defined({ leads, workloads: workloads.length === 0 ? undefined : workloads }),
+    ...(contracts.length > 0 &&
+      typeof service.nodes === 'number' && {
+        withNodes(count: number) {
+          const {
+            patterns,
+            optionalPatterns = [],
+            workloads = [],
+            clients,
+          } = defineService(definition, leaderCheck, count);
+          return { patterns, optionalPatterns, workloads, clients };
+        },
+      }),
     reference,
     clients: { ...clients, ...ofContracts.clients },
     system: {
@@ -156,5 +173,5 @@ function callingHooks(
   return Object.fromEntries(Object.entries(clients).map(([name, client]) => [name, withHooks(client, hooks, http)]));
 }
 
-const clientNodesOf = ({ roles, defaultNodes }: Pick<Target, 'roles' | 'defaultNodes'>): readonly NodeId[] =>
-  Object.entries(roles(defaultNodes)).flatMap(([id, role]) => (role === 'node' ? [id] : []));
+const clientNodesOf = (roles: ReturnType<Target['roles']>): readonly NodeId[] =>
+  Object.entries(roles).flatMap(([id, role]) => (role === 'node' ? [id] : []));

@@ -4,6 +4,7 @@
  * In an ordinary run, a skipped fault is harmless. Here it makes the run inconclusive, because the purpose of the replay is to
  * see what exactly these faults do.
  */
+import { storedRoundsOf } from '../core/measure/episodes.ts';
 import { type RunResult, validityOf } from '../core/model/finding.ts';
 import type { History } from '../core/model/types.ts';
 
@@ -22,7 +23,9 @@ export function checkReplayedFaults<T extends RunResult & { readonly history: Hi
 
 function missingFaults(replayed: History, original: History): string[] {
   const injected = countOf(injectedOf(replayed));
-  return [...countOf(injectedOf(original))].flatMap(([nemesis, expected]) => {
+  // How often a round injects a fault depends on timing.
+  const wanted = storedRoundsOf(original) ? [...new Set(injectedOf(original))] : injectedOf(original);
+  return [...countOf(wanted)].flatMap(([nemesis, expected]) => {
     const missing = expected - (injected.get(nemesis) ?? 0);
     if (missing <= 0) return [];
     const reason = replayed.faults.find((fault) => fault.nemesis === nemesis && fault.skipped !== undefined)?.skipped;

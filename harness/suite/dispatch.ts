@@ -3,7 +3,7 @@
 import type { Target } from '../core/model/target.ts';
 import { isSystem } from '../core/model/target-kinds.ts';
 import type { Explore } from '../core/test/points.ts';
-import { inVariant, isPaired } from '../core/test/test.ts';
+import { inVariant, isOpenEnded, isPaired } from '../core/test/test.ts';
 import { defined } from '../core/util/defined.ts';
 import { groupsOf } from '../core/util/groups.ts';
 import { examine, type SearchingRunner } from './examine.ts';
@@ -16,6 +16,9 @@ import { createLiveRunner } from './runners/live-runner.ts';
 import { createPointRunner, type PointRunner, runTogether } from './runners/point-runner.ts';
 import { createServiceRunners } from './runners/service-runner.ts';
 import { createSimRunner } from './runners/sim-runner.ts';
+import { trialsOnContainers } from './trials/on-containers.ts';
+import { searchByTrials, type TrialRunner } from './trials/search.ts';
+import { simulatedTrials } from './trials/simulated.ts';
 import { inLanes, inLanesByWeight } from './workers/lanes.ts';
 import { createPool, defaultWorkers } from './workers/pool.ts';
 
@@ -34,7 +37,7 @@ export async function inSimulator(
   const { registry, registryUrl, workers = defaultWorkers(), stopAtFailure = false, shrinkFirst = false } = options;
   // Runs without faults are the shortest, and their failures the easiest to understand.
   const hasFaults = ({ test }: Job): number => Math.sign(test.scenario.faults.length);
-  const seeded = jobs.filter(({ test }) => test.kind !== 'points');
+  const seeded = jobs.filter((job) => job.test.kind !== 'points' && !searches(job, options));
   const services = seeded.filter(({ target }) => isSystem(target)).sort((a, b) => hasFaults(a) - hasFaults(b));
   const others = seeded.filter((job) => !services.includes(job));
   const tested = others.filter(({ variants }) => variants !== 'flawed');
@@ -54,20 +57,22 @@ export async function inSimulator(
     // The tests of services take turns seed by seed, so they all begin at once.
     const createServiceRunner = createServiceRunners(pool, { stopAtFailure, shrinkFirst });
     await Promise.all(services.map((job) => run(job, createServiceRunner, finishInTime)));
+    await searchInTurn(jobs, options, (job) => simulatedTrials(pool, job), finish);
   } finally {
     isOver = true;
     signal.removeEventListener('abort', stop);
     await pool.close();
   }
   // The simulator takes over the clocks of its thread, so these cannot overlap.
-  for (const job of jobs.filter((job) => !seeded.includes(job)))
+  for (const job of jobs.filter(({ test }) => test.kind === 'points'))
     await onThisThread(job, options, jobs.length === 1, finish);
 }
 
 export async function inRealTime(jobs: readonly Job[], options: SuiteOptions, finish: Finish): Promise<void> {
   refuseWrongSelection(jobs, options);
   const { parallel = 2 } = options;
-  const groups = groupsOf(jobs, (job) =>
+  const planned = jobs.filter((job) => !searches(job, options));
+  const groups = groupsOf(planned, (job) =>
     job.test.explore?.sharesStack ? `of ${job.target.name}` : String(jobs.indexOf(job)),
   );
   const isAlone = groups.length === 1;
@@ -78,6 +83,34 @@ export async function inRealTime(jobs: readonly Job[], options: SuiteOptions, fi
     (group) =>
       group.length > 1 ? onOneStack(group, options, isAlone, finish) : onThisThread(group[0], options, isAlone, finish),
   );
+  const runnerOf = (job: Job): TrialRunner =>
+    trialsOnContainers({ ...job, ...liveOptionsOf(options) }, isHeavy(job) ? 1 : parallel);
+  await searchInTurn(jobs, options, runnerOf, finish);
+}
+
+const searches = ({ test }: Job, { search }: SuiteOptions): boolean => search !== undefined && isOpenEnded(test);
+
+/** Gives each test that searches the whole machine, and an equal part of the time that is left. */
+async function searchInTurn(
+  jobs: readonly Job[],
+  options: SuiteOptions,
+  runnerOf: (job: Job) => TrialRunner,
+  finish: Finish,
+): Promise<void> {
+  const { search, shard } = options;
+  if (search === undefined) return;
+  const searching = jobs.filter((job) => searches(job, options));
+  let used = 0;
+  for (const [index, job] of searching.entries()) {
+    job.state.startedAt ??= performance.now();
+    const plan =
+      search.kind === 'timed' ? { ...search, time: (search.time - used) / (searching.length - index) } : search;
+    const rounds = search.kind === 'stored' ? search.rounds : undefined;
+    const overrides = { ...job.overrides, ...defined({ isTrial: job.test.scenario.steps?.hasEpisodes, rounds }) };
+    const runs = await searchByTrials(runnerOf({ ...job, overrides }), job, plan, shard);
+    used += (runs.search?.milliseconds ?? 0) * 1e6;
+    finish(job, runs);
+  }
 }
 
 const isHeavy = ({ target }: Job): boolean => target.system?.isHeavy === true;

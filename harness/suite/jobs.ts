@@ -116,6 +116,7 @@ export function jobsOf(
     },
     doing: (doing, isStep) => notify({ doing, ...defined({ isStep }) }),
     heartbeat: (doing) => notify({ doing, isMidRun: true }),
+    searching: (doing) => notify({ doing, isStep: false }),
     announce: (failure, at) => notify({ doing: 'failed', failure, ...defined({ at }) }),
     tick(ran, runs) {
       const unplanned = mustPass(ran) ? Math.max(0, done + runs - planned) : runs;

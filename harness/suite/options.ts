@@ -9,6 +9,7 @@ import type { Registry } from '../run/registry.ts';
 import type { WorldFactory } from '../run/run.ts';
 import type { Overrides, VariantName } from '../run/run-config.ts';
 import type { Progress } from './results/progress.ts';
+import type { SearchPlan } from './trials/search.ts';
 
 export interface SuitePattern {
   readonly target: Target;
@@ -59,6 +60,8 @@ export interface SuiteOptions {
   readonly overrides?: Overrides;
   /** For the tests of points. Default: all points, until one fails. */
   readonly points?: PointSelection;
+  /** For the open-ended tests, which then run as trials after all others. */
+  readonly search?: SearchPlan;
   /** Receives the histories. The caller writes `result.json`, because it may add to the result. */
   readonly store: RunStore;
   readonly registry: Registry;

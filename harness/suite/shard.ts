@@ -16,7 +16,7 @@ export interface Share {
   readonly to: number;
 }
 
-/** A test of points has one seed, and the shards divide its points. */
+/** A test of points has one seed, and the shards divide its points. They also divide the trials of a search. */
 export const onEveryShard: Share = { isHome: true, from: 0, to: 1 };
 
 /**

@@ -10,7 +10,7 @@ import { faultCoverageOf } from '../core/matrix/fault-coverage.ts';
 import type { Finding, SuiteResult } from '../core/model/finding.ts';
 import type { FailurePattern, Target } from '../core/model/target.ts';
 import type { WorldKind } from '../core/model/types.ts';
-import { testsOf } from '../core/test/test.ts';
+import { isOpenEnded, testsOf } from '../core/test/test.ts';
 import { defined } from '../core/util/defined.ts';
 import { inRealTime, inSimulator } from './dispatch.ts';
 import { type Counts, createLog, findingOf, isSampled, type Job, jobsOf } from './jobs.ts';
@@ -27,7 +27,7 @@ import { createShares, doneByOthers, onEveryShard } from './shard.ts';
 /** @throws HarnessError if the world is not available. An error in a pattern is reported in its finding. */
 export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
   const startedAt = performance.now();
-  const { world, baseSeed, seeds, store, version, environment } = options;
+  const { world, baseSeed, seeds, store, version, environment, search } = options;
   const patterns = options.patterns.map((chosen) =>
     isSampled(chosen, options) ? { ...chosen, pattern: sampleOf(chosen.pattern, baseSeed) } : chosen,
   );
@@ -46,7 +46,8 @@ export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
   // A contract lists every pattern of its mechanism.
   for (const finding of findings.values()) if (finding.pattern.contract) options.finding?.(finding);
   const runnable = patterns.filter(({ target, pattern }) => skipReason(world, target, pattern) === undefined);
-  const log = world === 'sim' ? createLog(options) : undefined;
+  // A search is not resumed: another one on new seeds does as much.
+  const log = world === 'sim' && search === undefined ? createLog(options) : undefined;
   const all: Counts = { done: 0, planned: 0, before: 0 };
   const { shard, guided = false, overrides = {}, variants = 'both' } = options;
   const planOf = createPlanner(world, overrides, variants);
@@ -65,7 +66,10 @@ export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
     const planned = plan.tests.map(({ test, variants }) => ({
       test,
       variants,
-      share: test.kind === 'points' ? onEveryShard : shareOf(variants === 'flawed' ? 0 : fixedSeeds),
+      share:
+        test.kind === 'points' || (search && isOpenEnded(test))
+          ? onEveryShard
+          : shareOf(variants === 'flawed' ? 0 : fixedSeeds),
     }));
     // It has taken its shares, because another shard may be able to run it, and all must count alike.
     if (suitePattern.unavailable !== undefined) return [];
@@ -119,7 +123,7 @@ export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
     milliseconds: performance.now() - startedAt,
     interrupted: signal.aborted,
     environment,
-    asked: { variants, guided, overrides },
+    asked: { variants, guided, overrides, ...(search?.kind === 'timed' && { search: search.time }) },
     ...(shard === undefined ? {} : { shard: { ...shard, elsewhere } }),
   };
 }

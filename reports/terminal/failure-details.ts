@@ -3,7 +3,7 @@
 import type { ChalkInstance } from 'chalk';
 import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
 import { proofLines } from '../contract.ts';
-import { openPointsOf, repeatLines, type ViolationEntry, violationsOf } from '../entries.ts';
+import { openPointsOf, repeatLines, shrinkageOf, type ViolationEntry, violationsOf } from '../entries.ts';
 import { diskLines } from '../kept-disk.ts';
 import {
   displayStatus,
@@ -15,6 +15,8 @@ import {
   hasPairs,
   pageOf,
   sweepOf,
+  testReplay,
+  testSentence,
   violationCycle,
   violationOf,
 } from '../model.ts';
@@ -54,6 +56,8 @@ function blocksOf(finding: Finding, suite: SuiteResult): string[][] {
   const ofViolations = violations.map((entry, index) => {
     const isHeadline = index === 0 && isViolated && sweep === undefined;
     const lines = isHeadline ? runDetails(finding, suite, repeatLines(entry)) : violationLines(entry, finding);
+    const shrinkage = shrinkageOf(entry, finding);
+    if (shrinkage) lines.push(`shrunk  to ${shrinkage.size}, from:`, `        ${visible(shrinkage.original)}`);
     const heading = `${index + 1} of ${violations.length}: ${entry.anomaly.name}${entry.status === 'known' ? ' (a known failure)' : ''}`;
     return violations.length > 1 ? [heading, ...lines] : lines;
   });
@@ -62,15 +66,29 @@ function blocksOf(finding: Finding, suite: SuiteResult): string[][] {
     ...replayLines(replay, finding),
   ]);
   const remarks = sweep === undefined ? [] : pointRemarks(finding, sweep);
-  const blocks = [...ofViolations, ...open, remarks].filter((lines) => lines.length > 0);
+  const blocks = [...ofViolations, otherScenarios(finding, violations), ...open, remarks].filter(
+    (lines) => lines.length > 0,
+  );
   const isExplained = blocks.length > 0 && (isViolated || finding.outcome === 'INCONCLUSIVE');
   return isExplained ? blocks : [runDetails(finding, suite, []), ...blocks];
+}
+
+/** Explains the scenarios that failed only with anomalies that another one had too. The cause may be another. */
+function otherScenarios(finding: Finding, violations: readonly ViolationEntry[]): string[] {
+  if (finding.pattern.contract === undefined) return [];
+  return finding.tests
+    .filter(({ test, failure }) => failure === 'violation' && !violations.some(({ result }) => result.test === test))
+    .flatMap((result) => [
+      `Also in \`${result.test.name}\`: ${testSentence(result)}`,
+      ...replayLines(testReplay(finding, result, 'fixed'), finding),
+    ]);
 }
 
 function violationLines(entry: ViolationEntry, finding: Finding): string[] {
   const { id, name, because, comparison, reproduction = [] } = entry.anomaly;
   const replay = replayLines(entry.replay, finding);
-  if (entry.result.sweep === undefined) return [entry.text, ...repeatLines(entry), ...replay];
+  if (entry.result.sweep === undefined)
+    return [entry.text, ...(entry.reproduction ?? []), ...repeatLines(entry), ...replay];
   return [
     because,
     ...reproduction,
@@ -109,5 +127,10 @@ function testLines(finding: Finding, suite: SuiteResult): string[] {
       ...cycleLines(violationCycle(result)),
     ]);
   if (violationOf(finding) === undefined) return reasons;
-  return [reasons, findingSentence(finding), findingBlame(finding, suite) ?? []].flat();
+  return [
+    reasons,
+    findingSentence(finding),
+    findingBlame(finding, suite) ?? [],
+    violationsOf(finding)[0]?.reproduction ?? [],
+  ].flat();
 }

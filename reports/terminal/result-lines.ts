@@ -4,6 +4,7 @@ import type { ChalkInstance } from 'chalk';
 import { anomaliesTitle, formatCount } from '../../harness/core/measure/format.ts';
 import type { TestResult } from '../../harness/core/model/finding.ts';
 import { type Finding, runName } from '../../harness/core/model/finding.ts';
+import { describeSearch } from '../../harness/core/search/trials.ts';
 import { pointTotals } from '../../harness/core/test/points.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
 import { seedText } from '../../harness/core/util/random.ts';
@@ -88,7 +89,8 @@ export function findingLine(finding: Finding, width: number, chalk: ChalkInstanc
 /** One line for each scenario. What the details of the failure will explain is only named. */
 export function scenarioList(finding: Finding): readonly string[] {
   const decisive = needsAttention(displayStatus(finding)) ? decisiveTest(finding) : undefined;
-  const shortText = ({ outcome, failure, shown }: TestResult): string | undefined => {
+  const shortText = ({ outcome, failure, shown, search }: TestResult): string | undefined => {
+    if (search !== undefined && outcome !== 'PASS') return `${describeSearch(search)}.`;
     if (decisive === undefined || outcome === 'PASS') return undefined;
     if (failure !== 'violation') return decisive.failure === 'violation' ? undefined : 'see below';
     const names = shown?.anomalies ?? [];

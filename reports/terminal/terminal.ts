@@ -206,8 +206,9 @@ const unpromisedLines = ({ findings }: SuiteResult): string[] =>
 const acceptedText = ({ until, because }: NonNullable<Finding['accepted']>): string =>
   `accepted until ${until}${because === undefined ? '' : `: ${because}`}`;
 
-function headline({ version, world, baseSeed, seeds, patterns, shard }: SuiteStart): string {
-  const each = `${plural(seeds, 'seed')} each${shard === undefined ? '' : ` · shard ${shardText(shard)}`}`;
+function headline({ version, world, baseSeed, seeds, patterns, shard, search }: SuiteStart): string {
+  const amount = search === undefined ? `${plural(seeds, 'seed')} each` : `search for ${durationText(search)}`;
+  const each = `${amount}${shard === undefined ? '' : ` · shard ${shardText(shard)}`}`;
   return `pitchpole ${version} · ${world} · ${plural(patterns.length, 'pattern')} · ${each} · base seed ${seedText(baseSeed)}`;
 }
 

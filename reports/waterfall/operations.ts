@@ -96,7 +96,9 @@ function explaining(
 function between(cited: readonly Operation[], all: readonly Operation[]): readonly Operation[] {
   const keys = new Set(cited.map(({ key }) => key));
   const end = Math.max(...cited.map(({ calledAt, returnedAt = calledAt }) => returnedAt));
-  const untilEnd = all.filter(
+  // A write that was refused has changed nothing.
+  const effective = all.filter((one) => one.completion.type !== 'fail' || !(isWrite(one) || one.action === 'cas'));
+  const untilEnd = effective.filter(
     ({ key, input, calledAt }) => key !== undefined && input !== null && keys.has(key) && calledAt < end,
   );
   const during = untilEnd.filter(({ index }) => index >= (cited[0]?.index ?? 0));

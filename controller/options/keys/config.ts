@@ -134,6 +134,7 @@ const targetFields: Fields<Target> = {
   untested: 0,
   roles: 0,
   defaultNodes: 0,
+  withNodes: 0,
   clientRole: 0,
   reference: 0,
   passesSettingsOn: 0,

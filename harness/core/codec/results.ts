@@ -1,4 +1,5 @@
 /** Translates results between the working model and the stored format. Histories and functions pass through unchanged. */
+
 import type {
   Finding,
   Overrides,
@@ -9,6 +10,7 @@ import type {
   TestResult,
   Verified,
 } from '../model/finding.ts';
+import { mapSearch } from '../test/map-runs.ts';
 import type { Failure, Outcome } from '../test/outcome.ts';
 import { isPaired, type Test, testOf } from '../test/test.ts';
 import { defined } from '../util/defined.ts';
@@ -18,15 +20,15 @@ import { flawOf, worstStatus } from './stored.ts';
 export function encodeSuite({ asked, ...suite }: SuiteResult): stored.SuiteResult {
   const findings = suite.findings.map(encodeFinding);
   if (asked === undefined) return { ...suite, findings };
-  const { variants: twins, guided, overrides } = asked;
-  return { ...suite, findings, asked: { twins, guided, overrides: encodeOverrides(overrides) } };
+  const { variants: twins, overrides, ...same } = asked;
+  return { ...suite, findings, asked: { twins, ...same, overrides: encodeOverrides(overrides) } };
 }
 
 export function decodeSuite({ asked, ...suite }: stored.SuiteResult): SuiteResult {
   const findings = suite.findings.map(decodeFinding);
   if (asked === undefined) return { ...suite, findings };
-  const { twins: variants, guided, overrides } = asked;
-  return { ...suite, findings, asked: { variants, guided, overrides: decodeOverrides(overrides) } };
+  const { twins: variants, overrides, ...same } = asked;
+  return { ...suite, findings, asked: { variants, ...same, overrides: decodeOverrides(overrides) } };
 }
 
 export function encodeFinding({ tests, ...finding }: Finding): stored.Finding {
@@ -60,7 +62,8 @@ function failureOf({ status, decisiveRun, flawed }: stored.FlawFinding): Failure
 }
 
 function encodeTest(result: TestResult): stored.FlawFinding {
-  const { test, failure: _, buggy, shown, shrunk, tried, failedSeeds, inconclusive, sweep, evidence, ...same } = result;
+  const { test, failure: _, buggy, shown, shrunk, tried, failedSeeds, inconclusive, ...rest } = result;
+  const { sweep, search, evidence, ...same } = rest;
   const { flaw, kind: _kind, settings: _settings, expectation: _expectation, ...control } = test;
   return {
     flaw: flaw ?? flawOf(control),
@@ -72,6 +75,7 @@ function encodeTest(result: TestResult): stored.FlawFinding {
       fixed: shown && encodeRun(shown),
       resolved: withRun(buggy?.resolved, encodeRun),
       sweep: sweep && { ...sweep, runs: sweep.runs.map(encodeRun) },
+      search: search && mapSearch(search, encodeRun),
       evidence: evidence && encodeEvidence(evidence),
     }),
     flawedTried: buggy?.tried ?? 0,
@@ -82,7 +86,7 @@ function encodeTest(result: TestResult): stored.FlawFinding {
 }
 
 function decodeTest(found: stored.FlawFinding): TestResult {
-  const { flaw, status, flawed, flawedTried, resolved, shrunk, sweep, evidence, ...rest } = found;
+  const { flaw, status, flawed, flawedTried, resolved, shrunk, sweep, search, evidence, ...rest } = found;
   const { fixed, fixedTried, fixedConvicted, fixedUnknown, ...same } = rest;
   // `explore` is a function, and so is not stored.
   const test: Test = sweep === undefined ? testOf(flaw) : { ...testOf(flaw), kind: 'points' };
@@ -100,6 +104,7 @@ function decodeTest(found: stored.FlawFinding): TestResult {
       shown: fixed && decodeRun(fixed),
       shrunk: withRun(shrunk, decodeRun),
       sweep: sweep && { ...sweep, runs: sweep.runs.map(decodeRun) },
+      search: search && mapSearch(search, decodeRun),
       evidence: evidence && decodeEvidence(evidence),
     }),
   };

@@ -73,6 +73,7 @@ export interface FlawFinding extends Pick<model.TestResult, Unchanged | 'otherAn
   readonly fixedConvicted: readonly number[];
   readonly fixedUnknown: number;
   readonly sweep?: Sweep & { readonly runs: readonly RunResult[] };
+  readonly search?: model.Search<RunResult>;
   readonly evidence?: FlawEvidence;
 }
 
@@ -85,7 +86,7 @@ export interface Finding extends Omit<model.Finding, 'outcome' | 'tests'> {
   readonly flaws: readonly FlawFinding[];
 }
 
-export interface Asked {
+export interface Asked extends Pick<model.Asked, 'search'> {
   readonly twins: model.Asked['variants'];
   readonly guided: boolean;
   readonly overrides: Changes & { readonly nemesis?: string; readonly weather?: readonly FaultPlan[] };

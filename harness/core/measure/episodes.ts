@@ -3,8 +3,10 @@
 import { hookFault } from '../model/steps.ts';
 import type { History, KnownViolation, Nanos, NodeEvent } from '../model/types.ts';
 import type { Anomaly, Verdict } from '../model/verdict.ts';
+import { type PlayedRound, reproductionOf, seenAt } from '../search/reproduction.ts';
 import type { Round } from '../search/round.ts';
 import { mostRelevant } from '../test/known.ts';
+import type { LogLine } from '../trace/trace.ts';
 import { faultStartText } from './fault-times.ts';
 
 /** The note that begins an episode, which lasts until the next. Data: an `EpisodeStart`. */
@@ -43,6 +45,15 @@ export function episodesOf({ events }: Pick<History, 'events'>): RecordedEpisode
 
 export const episodeAt = (episodes: readonly RecordedEpisode[], at: Nanos): RecordedEpisode | undefined =>
   episodes.findLast(({ from }) => from <= at);
+
+/** The rounds that a history has stored. Undefined if it is of another kind of test, or of an earlier release. */
+export function playedRoundsOf(history: History): PlayedRound[] | undefined {
+  const played = episodesOf(history).flatMap(({ number, from, round }) => (round ? { number, from, round } : []));
+  return played.length > 0 || history.header.changed?.isTrial ? played : undefined;
+}
+
+export const storedRoundsOf = (history: History | undefined): Round[] | undefined =>
+  history && playedRoundsOf(history)?.map(({ round }) => round);
 
 const maxRoundsShown = 12;
 
@@ -88,18 +99,33 @@ function faultLines({ faults }: History, from: Nanos, to: Nanos): string[] {
   return lines.length === 0 ? [] : ['The last faults, as they were injected:', ...lines];
 }
 
-/** Tells each anomaly its episode, and the earliest ones also the rounds that led to them. */
-export function withEpisodes(verdicts: readonly Verdict[], history: History): readonly Verdict[] {
+/**
+ * Tells each anomaly its episode, and the earliest ones also the steps that led to them.
+ *
+ * @param readLogs is called only if there are stored rounds
+ */
+export function withEpisodes(
+  verdicts: readonly Verdict[],
+  history: History,
+  readLogs = (): readonly LogLine[] => [],
+): readonly Verdict[] {
   const timeOf = ({ at }: Anomaly): Nanos => at ?? history.endedAt;
   const byTime = verdicts.flatMap(({ anomalies }) => anomalies).sort((a, b) => timeOf(a) - timeOf(b));
   if (byTime.length === 0) return verdicts;
   const episodes = episodesOf(history);
+  const played = playedRoundsOf(history);
+  const logs = played === undefined ? [] : readLogs();
+  const stepsTo = (anomaly: Anomaly): string[] =>
+    played === undefined ? roundsBefore(history, anomaly) : reproductionOf(history, played, anomaly, logs);
   function placed(anomaly: Anomaly): Anomaly {
-    const episode = episodeAt(episodes, timeOf(anomaly));
-    if (episode === undefined) return anomaly;
+    const episode = episodeAt(episodes, played === undefined ? timeOf(anomaly) : seenAt(history, anomaly));
     const isFirstOfName = byTime.find(({ name }) => name === anomaly.name) === anomaly;
-    const reproduction = isFirstOfName ? roundsBefore(history, anomaly) : [];
-    return { ...anomaly, episode: episode.number, ...(reproduction.length > 0 && { reproduction }) };
+    const reproduction = isFirstOfName ? stepsTo(anomaly) : [];
+    return {
+      ...anomaly,
+      ...(episode && { episode: episode.number }),
+      ...(reproduction.length > 0 && { reproduction }),
+    };
   }
   return verdicts.map((verdict) => ({ ...verdict, anomalies: verdict.anomalies.map(placed) }));
 }

@@ -7,8 +7,15 @@ import { type Concern, concernsOf, decide } from '../test/decide.ts';
 
 const name = 'situation';
 
-/** @param concernsIn finds what is missing from a history whose steps have claimed their situation */
-export const situationWith = (concernsIn: (history: History) => readonly Concern[]): Checker => ({
+/** Something that a history had the chance to show. It is a concern unless it was seen. */
+export interface Sought extends Concern {
+  readonly isSeen?: boolean;
+  /** Names it in the same way in every trial. Default: `because`. */
+  readonly goal?: string;
+}
+
+/** @param soughtIn finds what is missing from a history whose steps have claimed their situation */
+export const situationWith = (soughtIn: (history: History) => readonly Sought[]): Checker => ({
   name,
   check(history) {
     if (lineageOf(history.header).script !== undefined) return abstained(name, 'a script has no steps');
@@ -16,8 +23,14 @@ export const situationWith = (concernsIn: (history: History) => readonly Concern
     const ending = notes.findLast((note) => note.name === situationNote)?.data as Situation | undefined;
     const { arose, because } = ending ?? { arose: false, because: 'the run ended first' };
     const leftOut = notes.filter((note) => note.name === untestedNote).map(({ data }) => String(data));
+    const sought = arose ? soughtIn(history) : [];
+    if (arose && history.header.changed?.isTrial && leftOut.length === 0) {
+      const goals = Object.fromEntries(sought.map((one) => [one.goal ?? one.because, one.isSeen === true]));
+      return { ...measured(valid(name, `${because}.`)), details: { goals } };
+    }
+    const missing = sought.filter(({ isSeen }) => !isSeen);
     const { kind, doubts, gaps } = decide(
-      arose ? [...concernsOf('not-tried', leftOut), ...concernsIn(history)] : [{ kind: 'no-evidence', because }],
+      arose ? [...concernsOf('not-tried', leftOut), ...missing] : [{ kind: 'no-evidence', because }],
     );
     if (kind === 'inconclusive') return unknown(name, `the situation did not arise: ${doubts.join('; ')}`);
     if (kind === 'pass') return measured(valid(name, `${because}.`));
@@ -30,3 +43,7 @@ export const situation: Checker = situationWith(() => []);
 /** Why the situation did not arise, or undefined if it did or the run had no steps. */
 export const whyNoSituation = (verdicts: readonly Verdict[]): string | undefined =>
   verdicts.find((verdict) => verdict.checker === name && verdict.valid === 'unknown')?.summary;
+
+/** What a trial has sought, as goals of its search. Another trial may show what this one lacks. */
+export const goalsIn = (verdicts: readonly Verdict[]): Readonly<Record<string, boolean>> =>
+  Object(verdicts.find(({ checker }) => checker === name)?.details).goals ?? {};

@@ -3,6 +3,7 @@
 import type { MatrixFault } from '../matrix/fault-model.ts';
 import type { NightlyChanges, WorstValue } from '../nights/model.ts';
 import type { Round } from '../search/round.ts';
+import type { SearchTotals } from '../search/trials.ts';
 import type { Concern, Failure, Outcome } from '../test/outcome.ts';
 import type { Sweep } from '../test/points.ts';
 import type { Test, VariantName } from '../test/test.ts';
@@ -101,14 +102,40 @@ export interface ShrunkRun<Run = RunResult> {
   /** The shrunk run, with its history. */
   readonly run: Run;
   /** The size of the original run. */
-  readonly of: { readonly operations: number; readonly faults: number; readonly nodes: number };
+  readonly of: {
+    readonly operations: number;
+    readonly faults: number;
+    readonly nodes: number;
+    readonly steps?: number;
+  };
   readonly nodes: number;
+  /** Set if the run was shrunk by its steps: how many are left. */
+  readonly steps?: number;
+  /** Set with `steps`: the real time that shrinking took. */
+  readonly milliseconds?: number;
   /** How many runs shrinking took. */
   readonly runs: number;
   /** False if shrinking hit its limit, so that a smaller run may exist. */
   readonly finished: boolean;
   /** Failure rates of runs forked at various moments. They show when the failure became inevitable. */
   readonly futures?: readonly FutureMoment[];
+}
+
+/** The trials of `--search`, or of `replay --seeds`. */
+export interface Search<Run = RunResult> extends SearchTotals {
+  /** In the order in which they were found, with known ones last. */
+  readonly failures: readonly DistinctFailure<Run>[];
+}
+
+export interface DistinctFailure<Run = RunResult> {
+  readonly anomaly: string;
+  /** The number of trials that had it. */
+  readonly trials: number;
+  /** The real time from the start of the search to the end of `run`. */
+  readonly foundAfterMs: number;
+  /** The first trial that had it. */
+  readonly run: Run;
+  readonly shrunk?: ShrunkRun<Run>;
 }
 
 /** Of the `of` runs that were forked at `at`, `failed` ended in the same anomaly. */
@@ -234,6 +261,8 @@ export interface TestResult
   readonly shrunk?: ShrunkRun;
   /** For a test of points: the points, and one run for each start of the service. */
   readonly sweep?: Sweep & { readonly runs: readonly RunResult[] };
+  /** Set if the runs were trials. `failedSeeds` then has only the first seed of each failure. */
+  readonly search?: Search;
   readonly buggy?: {
     readonly tried: number;
     /** The first run that failed, or else the last one. */
@@ -327,6 +356,8 @@ export interface Asked {
   readonly variants: 'both' | VariantName;
   readonly guided: boolean;
   readonly overrides: Overrides;
+  /** The time of `--search`. */
+  readonly search?: Nanos;
 }
 
 /** The result of `pitchpole run`. */

@@ -297,6 +297,8 @@ export interface Target {
   roles(count: number): Readonly<Record<NodeId, string>>;
   /** The cluster size, unless the scenario or `--nodes` sets one. */
   readonly defaultNodes: number;
+  /** Builds the tests again for another number of nodes. `defineService` provides it, because a contract plans for its nodes. */
+  withNodes?(count: number): Pick<Target, 'patterns' | 'optionalPatterns' | 'workloads' | 'clients'>;
   /** The role of the nodes that accept client requests. Default: all nodes do. */
   readonly clientRole?: string;
   /** All settings, with the values under which the target is correct. */

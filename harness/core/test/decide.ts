@@ -5,6 +5,7 @@
 
 import type { Finding, RunResult, TestResult, Verified } from '../model/finding.ts';
 import { untestedOf } from '../model/verdict.ts';
+import { concernsOfSearch } from '../search/trials.ts';
 import type { Concern } from './outcome.ts';
 import type { Sweep } from './points.ts';
 
@@ -48,8 +49,11 @@ export function decide(concerns: readonly Concern[]): Decision {
 }
 
 /** Whether a test that has passed did so only in part. */
-export const isPartialPass = ({ sweep, shown }: TestResult): boolean =>
-  sweep?.partial === true || untestedOf(shown?.verdicts).length > 0;
+export const isPartialPass = (result: TestResult): boolean => result.sweep?.partial === true || isIncomplete(result);
+
+/** Whether a scenario has left out a part. */
+export const isIncomplete = ({ search, shown }: TestResult): boolean =>
+  (search === undefined ? untestedOf(shown?.verdicts) : concernsOfSearch(search)).length > 0;
 
 /** Decides what a pattern is worth apart from its known failure, which accepts nothing but the violation. */
 export const decideBesideKnown = ({ accepted, tests }: Finding): Decision =>

@@ -1,15 +1,16 @@
 /** Visits the runs of a finding. */
-import type { Finding, RunResult, TestResult } from '../model/finding.ts';
+import type { Finding, RunResult, Search, TestResult } from '../model/finding.ts';
 
 /** Replaces each run of a finding that can have a stored history. */
 export function mapRuns(finding: Finding, map: (run: RunResult) => RunResult): Finding {
   const tests = finding.tests.map((result): TestResult => {
-    const { shown, shrunk, sweep, buggy } = result;
+    const { shown, shrunk, sweep, search, buggy } = result;
     return {
       ...result,
       ...(shown && { shown: map(shown) }),
       ...(shrunk && { shrunk: { ...shrunk, run: map(shrunk.run) } }),
       ...(sweep && { sweep: { ...sweep, runs: sweep.runs.map((run) => map(run)) } }),
+      ...(search && { search: mapSearch(search, map) }),
       ...(buggy && {
         buggy: {
           ...buggy,
@@ -21,3 +22,12 @@ export function mapRuns(finding: Finding, map: (run: RunResult) => RunResult): F
   });
   return { ...finding, tests };
 }
+
+export const mapSearch = <From, To>(search: Search<From>, map: (run: From) => To): Search<To> => ({
+  ...search,
+  failures: search.failures.map(({ run, shrunk, ...failure }) => ({
+    ...failure,
+    run: map(run),
+    ...(shrunk && { shrunk: { ...shrunk, run: map(shrunk.run) } }),
+  })),
+});

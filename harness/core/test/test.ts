@@ -101,3 +101,6 @@ export function withoutSignal({ signal: _, ...test }: Test): Test {
   const { signal: __, ...flaw } = test.flaw;
   return { ...test, flaw };
 }
+
+/** Whether the test goes on for as long as the user asks, with `--duration` or `--search`. */
+export const isOpenEnded = ({ scenario }: Control): boolean => scenario.steps?.isOpenEnded === true;

@@ -31,6 +31,7 @@ import {
   withSubstitutions,
   withUnknownHosts,
 } from '../vacuity/vacuity.ts';
+import { readLogLines } from './log-lines.ts';
 import type { PerformedRun } from './perform.ts';
 import type { PreparedRun } from './prepare.ts';
 
@@ -87,7 +88,7 @@ export function check(
 function checkHistory(
   history: History,
   checkers: readonly Checker[],
-  { target, scenario, test, driver }: RunConfig,
+  { target, scenario, test, driver, logs }: RunConfig,
 ): Pick<RunResult, 'verdicts' | 'anomalies' | 'signal'> {
   let mistake: HarnessError | undefined;
   const verdicts = excludingMalfunction(history, (part) => [
@@ -107,7 +108,7 @@ function checkHistory(
   const names = new Set(verdicts.flatMap(({ anomalies }) => anomalies.map(({ name }) => name)));
   if (mistake !== undefined && names.size === 0) throw mistake;
   const signal = test?.signal?.fires(history);
-  const placed = scenario.steps?.hasEpisodes ? withEpisodes(verdicts, history) : verdicts;
+  const placed = scenario.steps?.hasEpisodes ? withEpisodes(verdicts, history, () => readLogLines(logs)) : verdicts;
   const all = scenario.checkCoverage === true ? withCoverage(placed, history) : placed;
   return {
     verdicts: withSubstitutions(withUnknownHosts(all, history), history),

@@ -41,7 +41,7 @@ export interface ContractService {
   /** All of its contracts. One mechanism may change what another can be seen to do. */
   readonly contracts: readonly Contract[];
   /** What the service sets for each of its tests. */
-  readonly scenario: Pick<Scenario, 'checkers' | 'acceptedCrashes' | 'recoverWithin'>;
+  readonly scenario: Pick<Scenario, 'checkers' | 'acceptedCrashes' | 'recoverWithin' | 'nodes'>;
 }
 
 export interface ContractTests {

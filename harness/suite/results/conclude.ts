@@ -74,6 +74,9 @@ export const idOf = (test: Test, { seed, schedule }: RunResult): NonNullable<Con
   ...defined({ schedule }),
 });
 
+export const outcomeOfError = ({ isStall, isUnsimulated }: RunError): Outcome =>
+  isStall || isUnsimulated ? 'INCONCLUSIVE' : 'ERROR';
+
 function* problems(test: Test, runs: Runs, circumstances: Circumstances): Iterable<Conclusion> {
   const { tried, failed, alarmed } = runs;
   const { error, interrupted, missing, single = false } = circumstances;
@@ -82,8 +85,7 @@ function* problems(test: Test, runs: Runs, circumstances: Circumstances): Iterab
       ? `on seed ${runName(first)}`
       : `on ${all.length} of ${countOf(tried, circumstances)} (first: ${runName(first)})`;
   if (error !== undefined) {
-    const outcome = error.isStall || error.isUnsimulated ? 'INCONCLUSIVE' : 'ERROR';
-    yield { outcome, because: error.message, ...defined({ run: error.run }) };
+    yield { outcome: outcomeOfError(error), because: error.message, ...defined({ run: error.run }) };
   }
   const failure = firstUnaccepted(failed, circumstances.known);
   if (failure !== undefined) {

@@ -19,6 +19,7 @@ import { isFailure, worstOutcome } from '../../core/test/outcome.ts';
 import { type Test, testsOf } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
 import { doneByOthers } from '../shard.ts';
+import { mergeSearches } from '../trials/results.ts';
 import { latestAttempts, type ShardResult } from './merge-attempts.ts';
 import { mergeSweeps } from './merge-sweeps.ts';
 import { progressKey } from './progress.ts';
@@ -131,10 +132,10 @@ function mergeTest(
   // Only the test's home shard runs the buggy variant.
   const home = parts.find(({ buggy }) => buggy?.shown !== undefined);
   const runs = mergeRuns(parts, home, baseSeed);
-  const { searched, sweep } = runs;
-  // The home shard also has seeds of the fixed variant, unless that variant was not requested. Every shard has points.
+  const { searched, sweep, search } = runs;
+  // The home shard also has seeds of the fixed variant, unless that variant was not requested. Every shard has points and trials.
   const { tried } = runs.verified;
-  const isComplete = sweep === undefined && (tried >= seeds || (searched.tried > 0 && tried === 0));
+  const isComplete = (sweep ?? search) === undefined && (tried >= seeds || (searched.tried > 0 && tried === 0));
   const reason = missing.join(', ') || (parts.length === 0 ? 'no shard finished this test' : undefined);
   const known = parts[0]?.known;
   const context = {
@@ -147,6 +148,9 @@ function mergeTest(
     overrides,
     ...(!isComplete && defined({ missing: reason })),
   };
+  const [failure] = search?.failures ?? [];
+  if (failure !== undefined)
+    return resultOf({ ...runs, shown: failure.run, ...defined({ shrunk: failure.shrunk }) }, context);
   const stored = parts.flatMap(({ shown }) => shown ?? []);
   const decisive = decisiveAmong(stored, runs, context);
   const shown = decisive ?? stored.find(({ valid }) => valid === 'invalid') ?? home?.shown ?? stored[0];
@@ -162,13 +166,17 @@ function mergeRuns(parts: readonly TestResult[], home: TestResult | undefined, b
     .flatMap((part) => part.error ?? [])
     .toSorted(({ message: a }, { message: b }) => Number(a > b) - Number(a < b));
   const sweep = mergeSweeps(parts.flatMap((part) => part.sweep ?? []));
+  const search = mergeSearches(
+    parts.flatMap((part) => part.search ?? []),
+    parts[0]?.known,
+  );
   const verified = evidence.map((part) => part.verified);
   return {
     searched,
     verified: compact(sumVerified(verified, baseSeed)),
     interrupted: evidence.some(({ interrupted }) => interrupted),
     ...defined({ buggy: home?.buggy?.shown, resolved: home?.buggy?.resolved, claims: home?.claims, error, sweep }),
-    ...defined({ paired: home?.evidence?.paired ?? home?.shown }),
+    ...defined({ paired: home?.evidence?.paired ?? home?.shown, search }),
   };
 }
 
@@ -178,8 +186,8 @@ function decisiveAmong(
   runs: TestRuns,
   context: Parameters<typeof resultOf>[1],
 ): RunResult | undefined {
-  // The runs of a test of points all have the same seed, so it does not identify one.
-  if (runs.sweep !== undefined) {
+  // The runs of a test of points all have the same seed, so it does not identify one. A search cites whichever is shown.
+  if ((runs.sweep ?? runs.search) !== undefined) {
     const worstValidity = worst(stored.map(({ valid }) => valid));
     const worstRuns = stored.filter(({ valid }) => valid === worstValidity);
     return firstUnaccepted(worstRuns, context.known);

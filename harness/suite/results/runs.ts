@@ -1,5 +1,6 @@
 /** Adds up the runs of a test: within a batch, across batches and across shards. */
 
+import { storedRoundsOf } from '../../core/measure/episodes.ts';
 import {
   leastServed,
   type RunResult,
@@ -129,6 +130,10 @@ const addTotals = (a: Searched | Verified, b: Searched | Verified) => ({
   operations: a.operations + b.operations,
   faults: a.faults + b.faults,
 });
+
+/** Whether a replay can do without the run's history. Another release may draw other rounds from the same seed. */
+export const isSeedEnough = ({ schedule, continuation, history }: RunResult): boolean =>
+  (schedule ?? continuation ?? storedRoundsOf(history)) === undefined;
 
 export const withoutFiles = ({
   history: _,

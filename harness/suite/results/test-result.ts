@@ -2,11 +2,13 @@
 
 import type { ResolvedRun, RunResult, TestEvidence, TestResult } from '../../core/model/finding.ts';
 import type { WorldKind } from '../../core/model/types.ts';
+import { concernsOfSearch } from '../../core/search/trials.ts';
 import { concernsOfRuns } from '../../core/test/decide.ts';
 import { inVariant, isPaired, type Test } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
 import { isPlanned, type Overrides } from '../../run/run-config.ts';
 import { concludePair } from '../pairs/conclude-pair.ts';
+import { concludeSearch } from '../trials/results.ts';
 import { type Circumstances, type Conclusion, conclude } from './conclude.ts';
 import { addVerified, bestOf, verifiedOf } from './runs.ts';
 
@@ -22,7 +24,7 @@ export interface TestContext extends Pick<Circumstances, 'repeated' | 'single' |
 }
 
 /** The totals of a test's runs, and the runs that the report shows. */
-export interface TestRuns extends TestEvidence, Pick<TestResult, 'shown' | 'shrunk' | 'claims' | 'sweep'> {
+export interface TestRuns extends TestEvidence, Pick<TestResult, 'shown' | 'shrunk' | 'claims' | 'sweep' | 'search'> {
   /** The run of the buggy variant. */
   readonly buggy?: RunResult;
   readonly resolved?: ResolvedRun;
@@ -32,13 +34,13 @@ const listed: Conclusion = { outcome: 'SKIPPED', because: 'the points were only 
 
 export function resultOf(runs: TestRuns, context: TestContext): TestResult {
   const { test, overrides, single, missing, known } = context;
-  const { searched, verified, error, interrupted, buggy, shrunk, shown, resolved, claims, sweep } = runs;
+  const { searched, verified, error, interrupted, buggy, shrunk, shown, resolved, claims, sweep, search } = runs;
   const extra = extraRun(runs, context);
   const all = extra === undefined ? verified : addVerified(verified, verifiedOf(extra));
   const isContinued = all.failed.some(({ earlyEnd }) => earlyEnd?.nextEpisode !== undefined);
   const repeated = context.repeated === true || sweep !== undefined || isContinued;
   const circumstances = { interrupted, repeated, ...defined({ error, single, missing, known }) };
-  const ofRuns = conclude(test, all, circumstances);
+  const ofRuns = search ? concludeSearch(test, search, shown, circumstances) : conclude(test, all, circumstances);
   const own = sweep?.isListing && ofRuns.outcome === 'PASS' ? listed : ofRuns;
   const { run, ...conclusion } = isPaired(test)
     ? concludePair(inVariant(test, 'flawed'), searched, { ...circumstances, asPlanned: isPlanned(overrides) }, own)
@@ -54,13 +56,13 @@ export function resultOf(runs: TestRuns, context: TestContext): TestResult {
     ...conclusion,
     ...(canReplay && { decisiveRun: { variant: run.variant, seed: run.seed } }),
     ...(isPaired(test) && { buggy: { tried: searched.tried, ...defined({ shown: buggy, resolved }) } }),
-    ...defined({ shown, shrunk, claims, sweep }),
+    ...defined({ shown, shrunk, claims, sweep, search }),
     tried: all.tried,
     failedSeeds: all.failed.map(({ seed }) => seed),
     ...(others.length > 0 && { otherAnomalies: others }),
     ...defined({ violations: all.violations, known }),
-    ...(mayBeKnown && { concerns: concernsOfRuns(all) }),
-    inconclusive: all.inconclusive.length,
+    ...(mayBeKnown && { concerns: search ? concernsOfSearch(search) : concernsOfRuns(all) }),
+    inconclusive: search?.inconclusive ?? all.inconclusive.length,
     ...defined({ leastServed: verified.leastServed, faultPairs: verified.faultPairs, measurements: all.measurements }),
     operations: searched.operations + all.operations,
     faults: searched.faults + all.faults,

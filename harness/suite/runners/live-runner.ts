@@ -20,7 +20,7 @@ import type { Registries } from '../../run/registry.ts';
 import { runOnce, type WorldFactory } from '../../run/run.ts';
 import { isUsageError, runConfigOf, seedOf } from '../../run/run-config.ts';
 import type { ExamineOptions, SearchingRunner } from '../examine.ts';
-import { addSearches, noSearch, searchOf, sumVerified, verifiedOf } from '../results/runs.ts';
+import { addSearches, isSeedEnough, noSearch, searchOf, sumVerified, verifiedOf } from '../results/runs.ts';
 import type { Planned } from '../workers/task.ts';
 import { onFreshClusters, suffixOf } from './fresh-clusters.ts';
 import { storedRun } from './stored-run.ts';
@@ -140,7 +140,8 @@ function whyUndecided({ valid: validity, vacuous, verdicts, doubts }: RunResult)
 const runLabel = ({ test }: ExamineOptions, seed: number): string =>
   [`seed ${seedText(seed)}`, variantLabel(test)].filter((part) => part !== undefined).join(', ');
 
-async function runLive(options: LiveOptions, { seed, schedule }: Planned, repetition: number): Promise<RunResult> {
+/** Performs one run, and stores it. */
+export async function runLive(options: LiveOptions, { seed, schedule }: Planned, repetition = 0): Promise<RunResult> {
   const { pattern, test, world, overrides, registries, createWorld, store, signal } = options;
   const name = schedule === undefined ? variantOf(test) : 'resolved';
   const suffix = `${repetition === 0 ? '' : `-${repetition + 1}`}${suffixOf(overrides.continuation)}`;
@@ -159,5 +160,5 @@ async function runLive(options: LiveOptions, { seed, schedule }: Planned, repeti
       ...output,
     }),
   );
-  return run.continuation === undefined ? run : { ...run, replayFile: join(store.folder, file) };
+  return isSeedEnough(run) ? run : { ...run, replayFile: join(store.folder, file) };
 }

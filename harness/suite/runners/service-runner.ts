@@ -7,11 +7,13 @@
  */
 
 import { lineageOf } from '../../core/codec/header.ts';
+import { storedRoundsOf } from '../../core/measure/episodes.ts';
 import { anomaliesTitle } from '../../core/measure/format.ts';
 import type { RunResult, ShrunkRun, Verified } from '../../core/model/finding.ts';
 import type { Target } from '../../core/model/target.ts';
 import type { Continuation } from '../../core/model/types.ts';
-import { relevantNames } from '../../core/test/known.ts';
+import { failuresIn } from '../../core/search/failures.ts';
+import { relevantNames, unacceptedIn } from '../../core/test/known.ts';
 import { mustPass } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
 import { seedText } from '../../core/util/random.ts';
@@ -19,6 +21,7 @@ import { seedOf } from '../../run/run-config.ts';
 import type { SearchingRunner } from '../examine.ts';
 import { gapsOf, withInterval } from '../results/progress.ts';
 import { addVerified, compact, sumVerified, verifiedOf, violationOf, withoutFiles } from '../results/runs.ts';
+import { shrinkBySteps } from '../shrink/by-steps.ts';
 import type { Pool } from '../workers/pool.ts';
 import { createTurns, type Turns } from '../workers/turns.ts';
 import { onFreshClusters, suffixOf } from './fresh-clusters.ts';
@@ -88,9 +91,18 @@ function createRunner(shared: Shared, session: Session, position: number): Searc
       return session.kept?.seed === seed ? session.kept : record(session, { seed });
     },
     resolve: (plan) => record(session, plan, { name: 'resolved' }),
-    shrink: (failure) =>
-      mustPass(test) ? shrinkUnlessKnown(shared, session, failure) : shrinkRun(shared, session, session.kept),
+    shrink(failure) {
+      if (storedRoundsOf(failure.history) !== undefined) return shrinkNewFailure(session, failure);
+      return mustPass(test) ? shrinkUnlessKnown(shared, session, failure) : shrinkRun(shared, session, session.kept);
+    },
   };
+}
+
+async function shrinkNewFailure(session: Session, failure: RunResult): Promise<ShrunkRun | undefined> {
+  const { known } = session.options;
+  const [anomaly] = failuresIn(failure.verdicts, known);
+  if (anomaly === undefined || unacceptedIn(failure, known).length === 0) return undefined;
+  return failure.history && shrinkBySteps(session, failure.history, { anomaly, name: 'shrunk', isThorough: false });
 }
 
 const continuing = ({ pool, options }: Session, continuation: Continuation): Session =>

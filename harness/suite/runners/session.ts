@@ -8,10 +8,11 @@ import { defined } from '../../core/util/defined.ts';
 import { assert, HarnessError, messageWithHint } from '../../core/util/errors.ts';
 import { seedText } from '../../core/util/random.ts';
 import { historyName, listLogs, logsName } from '../../histories/store.ts';
-import { namesOf } from '../../run/registry.ts';
+import { type NamedTest, namesOf } from '../../run/registry.ts';
 import type { ExamineOptions } from '../examine.ts';
 import type { SuiteProgress } from '../options.ts';
 import type { TestProgress } from '../results/progress.ts';
+import { isSeedEnough } from '../results/runs.ts';
 import type { Mutator } from '../search/corpus.ts';
 import type { Pool } from '../workers/pool.ts';
 import type { CrashResult, Planned, RecordTask, ShrinkTask, Task, TaskBase, TaskResult } from '../workers/task.ts';
@@ -36,24 +37,30 @@ export interface SimOptions extends ExamineOptions {
   save(update: Partial<TestProgress>): void;
   /** Reports a failure before its finding is complete. */
   announce(failure: string, at?: SuiteProgress['at']): void;
+  /** Reports how far a search or its shrinking has come, which counts its own runs. */
+  searching(doing: string): void;
 }
 
+/** What is needed to perform and store runs, even outside a suite. */
+export type TaskOptions = NamedTest &
+  Pick<SimOptions, 'overrides' | 'store' | 'signal' | 'errors' | 'mayRefuse' | 'heartbeat' | 'searching'>;
+
 /** The state that the steps of one test share. */
-export interface Session {
+export interface Session<Options extends TaskOptions = SimOptions> {
   readonly pool: Pool;
-  readonly options: SimOptions;
+  readonly options: Options;
   readonly base: TaskBase;
   /** A run that the report may show, with its history, so that it need not be repeated. */
   kept?: RunResult | undefined;
 }
 
-export const createSession = (pool: Pool, options: SimOptions): Session => ({
+export const createSession = <Options extends TaskOptions>(pool: Pool, options: Options): Session<Options> => ({
   pool,
   options,
   base: { ...namesOf(options), overrides: options.overrides },
 });
 
-export const canContinue = ({ options: { errors, signal } }: Session): boolean =>
+export const canContinue = ({ options: { errors, signal } }: Session<TaskOptions>): boolean =>
   errors.length === 0 && !signal.aborted;
 
 /**
@@ -61,13 +68,18 @@ export const canContinue = ({ options: { errors, signal } }: Session): boolean =
  *
  * @throws HarnessError if no run is possible: one of the user's overrides is invalid, or a program is not installed.
  */
-export async function attempt(session: Session, task: Task, pool = session.pool): Promise<TaskResult | undefined> {
+export async function attempt(
+  session: Session<TaskOptions>,
+  task: Task,
+  pool = session.pool,
+): Promise<TaskResult | undefined> {
   if (!canContinue(session)) return undefined;
   try {
     const result = await pool.run(task, session.options.heartbeat);
     if (result.kind !== 'crash') return result;
     if (result.refused !== undefined && session.options.mayRefuse) throw new HarnessError(result.refused);
-    const { message } = task.kind === 'verify' ? await withLogs(session, result, pool) : result;
+    const { message } =
+      task.kind === 'verify' || task.kind === 'trial' ? await withLogs(session, result, pool) : result;
     noteError(session, { ...result, message });
   } catch (error) {
     if (error instanceof HarnessError && session.options.mayRefuse) throw error;
@@ -77,7 +89,7 @@ export async function attempt(session: Session, task: Task, pool = session.pool)
 }
 
 /** Most seeds of a service run without logs, so one that aborts is repeated with them. */
-async function withLogs(session: Session, crash: CrashResult, pool: Pool): Promise<CrashResult> {
+async function withLogs(session: Session<TaskOptions>, crash: CrashResult, pool: Pool): Promise<CrashResult> {
   const { seed, isRepeatable } = crash;
   const { logs } = logsOf(session, `${session.base.variant}.${seedText(seed)}`);
   if (logs === undefined || !isRepeatable) return crash;
@@ -86,7 +98,7 @@ async function withLogs(session: Session, crash: CrashResult, pool: Pool): Promi
 }
 
 function noteError(
-  { options, base: { variant } }: Session,
+  { options, base: { variant } }: Session<TaskOptions>,
   { seed, message, isRepeatable, isUnsimulated }: Omit<CrashResult, 'kind'>,
 ): void {
   options.errors.push({
@@ -110,7 +122,7 @@ interface RecordOptions extends Pick<RecordTask, 'hash' | 'summary' | 'twice' | 
 
 /** Performs one run and stores its history. */
 export async function record(
-  session: Session,
+  session: Session<TaskOptions>,
   { seed, schedule }: Planned,
   { name = session.base.variant, ...options }: RecordOptions = {},
   pool = session.pool,
@@ -123,21 +135,25 @@ export async function record(
 }
 
 /** Only the programs of a service print anything. */
-function logsOf({ options }: Session, name: string): { readonly logs?: string } {
+function logsOf({ options }: Session<TaskOptions>, name: string): { readonly logs?: string } {
   const { target, pattern, test, store } = options;
   return !isSystem(target) ? {} : { logs: join(store.folder, logsName(historyName(pattern, test, name))) };
 }
 
 /** Without `lines`, the history is serialized only if the store reads it. */
-export function save({ options }: Session, run: RunResult, name: string, lines?: readonly string[]): RunResult {
+export function save(
+  { options }: Session<TaskOptions>,
+  run: RunResult,
+  name: string,
+  lines?: readonly string[],
+): RunResult {
   const { target, pattern, test, store } = options;
-  const { history, schedule } = run;
+  const { history } = run;
   assert(history !== undefined, 'a recorded run has a history');
   const file = historyName(pattern, test, name);
   store.saveHistory(file, lines ?? { [Symbol.iterator]: () => linesOf(history) });
   const logs = !isSystem(target) ? {} : listLogs(store.folder, file, history.header.nodes);
-  const isSeedEnough = schedule === undefined && run.continuation === undefined;
-  return { ...run, file, ...logs, ...(isSeedEnough ? {} : { replayFile: join(store.folder, file) }) };
+  return { ...run, file, ...logs, ...(isSeedEnough(run) ? {} : { replayFile: join(store.folder, file) }) };
 }
 
 /** Shrinks a failing run and stores the result. Returns undefined if the run no longer fails as a script. */

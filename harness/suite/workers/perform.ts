@@ -29,6 +29,7 @@ import { tryFaultPlans } from '../search/fault-plans.ts';
 import { failedAt, runScript } from '../shrink/seeded-script.ts';
 import { type ShrinkProgress, shrink } from '../shrink/shrink.ts';
 import { measureRecovery } from '../stability.ts';
+import { totalsOf } from '../trials/trial.ts';
 import type { Batch, CrashResult, Planned, ProgressListener, SharedRun, Task, TaskResult } from './task.ts';
 
 /** A task's test with its names resolved. */
@@ -62,6 +63,8 @@ export async function perform(
       return verify(context, task);
     case 'record':
       return record(context, task);
+    case 'trial':
+      return trial(context, task);
     case 'fault-plans':
       return tryFaultPlans(task.plans, (faultPlan) =>
         runTest({ ...context, overrides: { ...overrides, faultPlan } }, task),
@@ -145,6 +148,15 @@ async function record(context: Context, task: TaskOf<'record'>): Promise<TaskRes
     return unrepeatable(task, differs, task.summary ?? violationOf(run) ?? violationOf(again));
   }
   return { kind: 'record', run: result, ...(brief ? {} : { lines }), ...defined({ differs }) };
+}
+
+async function trial(context: Context, { seed, limitMs }: TaskOf<'trial'>): Promise<TaskResult> {
+  const timeout = limitMs === undefined ? undefined : AbortSignal.timeout(limitMs);
+  const signal = timeout && context.signal ? AbortSignal.any([timeout, context.signal]) : (timeout ?? context.signal);
+  const result = await runTest({ ...context, signal }, { seed });
+  if ('kind' in result) return result;
+  const { history, interrupted: _, ...run } = withFewAnomalies(result);
+  return { kind: 'trial', run: run.valid === 'invalid' ? { ...run, history } : run, totals: totalsOf(run, history) };
 }
 
 async function crashTrials(context: Context, { seed, count }: TaskOf<'crash-trials'>): Promise<TaskResult> {

@@ -12,6 +12,7 @@ import type { Overrides } from '../../run/run-config.ts';
 import type { CrashTrials } from '../crash/crash-trials.ts';
 import type { FaultPlansResult } from '../search/fault-plans.ts';
 import type { StabilityPlan, StabilityResult } from '../stability.ts';
+import type { Trial } from '../trials/trial.ts';
 
 export type Task = TaskBase &
   (
@@ -40,6 +41,13 @@ export type Task = TaskBase &
         readonly kind: 'crash-trials';
         readonly seed: number;
         readonly count: number;
+      }
+    | {
+        /** Performs one run of a search. Only a failed one is returned with its history. */
+        readonly kind: 'trial';
+        readonly seed: number;
+        /** After this much real time, the run ends as a crash. */
+        readonly limitMs?: number;
       }
     | ({ readonly kind: 'shrink' } & ShrinkTask)
     | {
@@ -152,6 +160,7 @@ export type TaskResult =
   | SearchResult
   | VerifyResult
   | RecordResult
+  | ({ readonly kind: 'trial' } & Trial)
   | FaultPlansResult
   | CrashTrials
   | ShrinkResult

@@ -40,11 +40,9 @@ const agreement: Readonly<Record<FlawPage['claims'][number]['status'], string>> 
 
 function Measured({ page, flaw }: { page: FindingPage; flaw: FlawPage }): VNode {
   const { card } = page;
-  const runs = [flaw.flawed, flaw.fixed].filter((run) => run !== undefined);
   // Simulated times say nothing about real ones, so they are not put side by side.
   const cited = (figure: string | undefined): string =>
     figure === undefined || page.world === 'sim' ? '' : ` (source: ${figure})`;
-  const recoveries = runs.map((run) => `${runs.length > 1 ? `${run.name}: ` : ''}${recovery(breakdownIn(flaw, run))}`);
   return html`<div>
     <h3>Measured${page.flaws.length > 1 ? ` with ${flaw.name}` : ''}</h3>
     <dl class="quotes">
@@ -55,7 +53,7 @@ function Measured({ page, flaw }: { page: FindingPage; flaw: FlawPage }): VNode 
       ${flaw.resolution === undefined ? null : html`<div><dt>Resolution tried</dt><dd>${flaw.resolution.quote}: ${flaw.resolution.outcome}.${flaw.resolution.file === undefined ? null : html` <a href=${`./${encodeURI(flaw.resolution.file)}`}>history</a>`}</dd></div>`}
       ${flaw.claims.map(({ id, quote, status, measured }) => html`<div><dt>Claim</dt><dd>${quote}. ${agreement[status]}${measured === undefined ? '' : `: ${measured}`}. A single run may only reflect its settings; <code>pitchpole claims ${id}</code> gives the verdict.</dd></div>`)}
       ${flaw.signal === undefined || flaw.flawed === undefined ? null : html`<div><dt>Detection time</dt><dd>${detection(flaw.flawed)}${cited(card?.detectionTime)}</dd></div>`}
-      ${runs.length === 0 ? null : html`<div><dt>Recovery time</dt><dd>${recoveries.join(', ')}${cited(card?.recoveryTime)}</dd></div>`}
+      ${flaw.recovery === '' ? null : html`<div><dt>Recovery time</dt><dd>${flaw.recovery}${cited(card?.recoveryTime)}</dd></div>`}
     </dl>
   </div>` as VNode;
 }
@@ -82,15 +80,6 @@ function detection(run: RunPage | undefined): string {
 
 export const breakdownIn = ({ breakdowns }: FlawPage, { variant }: RunPage): Breakdown | undefined =>
   variant === 'shrunk' ? undefined : breakdowns[variant];
-
-function recovery(breakdown: Breakdown | undefined): string {
-  const times = (breakdown?.recoveries ?? []).flatMap(({ afterHeal }) => afterHeal ?? []);
-  if (times.length === 0) return 'not measured';
-  const slowest = Math.max(...times);
-  return times.length === 1
-    ? `${durationText(slowest)} after the fault ended`
-    : `at most ${durationText(slowest)} after each of ${times.length} faults ended`;
-}
 
 /** How each fault affected the clients. */
 export function RecoveryTable({ run, breakdown }: { run: RunPage; breakdown: Breakdown }): VNode | null {

@@ -57,6 +57,7 @@ export const values: Readonly<Record<Exclude<SettingName, 'world'>, string | tru
   allowSuiteFailure: true,
   seed: '1',
   seeds: '2',
+  search: '1s',
   guided: true,
   sabotage: true,
   stopEarly: true,

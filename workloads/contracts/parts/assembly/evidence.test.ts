@@ -1,7 +1,12 @@
 import { expect, test } from 'vitest';
 import { type Draft, fault, historyOf, info, ok } from '../../../../checkers/lib/history.fixture.ts';
+import { goalsIn, situationWith } from '../../../../harness/core/measure/situation.ts';
+import { situationNote } from '../../../../harness/core/model/steps.ts';
+import type { History } from '../../../../harness/core/model/types.ts';
 import { decide } from '../../../../harness/core/test/decide.ts';
-import { missingEvidence } from './evidence.ts';
+import { soughtEvidence } from './evidence.ts';
+
+const missingEvidence = (history: History) => soughtEvidence(history).filter(({ isSeen }) => !isSeen);
 
 const unanswered = (node: string): Draft[] => [20, 30, 40].map((at) => info('write', at, at, at + 1, { node }));
 const answered = (at: number): Draft => ok('write', at, null, at, at + 1, { node: 'n2' });
@@ -22,8 +27,20 @@ test.each<[string, string, Draft[]]>([
 
 test('a hook that never succeeds is named, unless a fault can explain each failure', () => {
   const call = fault('hook', ['n1'], 20, 30, { options: { action: 'trim' } });
-  expect(missingEvidence(historyOf({ faults: [call] }))).toEqual([
+  expect(missingEvidence(historyOf({ faults: [call] }))).toMatchObject([
     { kind: 'failed-hook', because: expect.stringContaining('trim') },
   ]);
   expect(missingEvidence(historyOf({ faults: [fault('kill', ['n1'], 10, 100), call] }))).toEqual([]);
+});
+
+test.each([false, true])('a trial passes, and tells its search whether it saw an answer: %s', (isSeen) => {
+  const history = historyOf({
+    operations: isSeen ? [answered(50)] : unanswered('n1'),
+    faults: [fault('slow', ['n1'], 10, 100)],
+    events: [{ at: 0, node: '?', kind: 'note', name: situationNote, data: { arose: true, because: 'one round' } }],
+    header: { nodes: ['n1', 'n2', 'n3'], changed: { isTrial: true } },
+  });
+  const verdict = situationWith(soughtEvidence).check(history);
+  expect(verdict.valid).toBe('valid');
+  expect(goalsIn([verdict])).toEqual({ 'no request was answered under the fault `slow`': isSeen });
 });

@@ -2,8 +2,8 @@
 
 import { counted } from '../../../../harness/core/measure/format.ts';
 import { hasErrorKind } from '../../../../harness/core/measure/outcomes.ts';
+import type { Sought } from '../../../../harness/core/measure/situation.ts';
 import type { Completion, History, NodeId, Operation } from '../../../../harness/core/model/types.ts';
-import { type Concern, concernsOf } from '../../../../harness/core/test/decide.ts';
 import { groupsOf } from '../../../../harness/core/util/groups.ts';
 import { calledIn } from '../../../lib/timeline.ts';
 import { describeFailedHook } from '../../../search/coverage.ts';
@@ -16,29 +16,25 @@ import { faultsOf, hooksOf, overlaps } from '../rows/timeline.ts';
 /** Fewer requests were not what the scenario is about. */
 const minRequests = 3;
 
-/** Lists the hooks that never succeeded, and the faults under which no request was answered. */
-export function missingEvidence(history: History, needsAnswer?: Plan['needsAnswer']): Concern[] {
+/** Lists the hooks that had to succeed, and the faults under which a request had to be answered. */
+export function soughtEvidence(history: History, needsAnswer?: Plan['needsAnswer']): Sought[] {
   // These take no node away, so the service must be seen to work under them.
   const ofMildFaults = ['slow', 'clock'].flatMap((nemesis) => {
     const requests = requestsDuring(history, nemesis);
-    return isSilence(requests)
-      ? `none of ${counted(requests.length, 'request')} was answered under the fault \`${nemesis}\``
-      : [];
+    const answered = `was answered under the fault \`${nemesis}\``;
+    const because = `none of ${counted(requests.length, 'request')} ${answered}`;
+    return answerTo(requests, { kind: 'no-evidence', because, goal: `no request ${answered}` });
   });
   // A correct service may wait for the node that is cut off, so it can still pass in part.
-  const ofPartitions = groupsOf(requestsDuring(history, 'partition'), ({ action }) => action)
-    .filter(isSilence)
-    .map(([{ action }]) => `no \`${action}\` was answered during a partition, even on its larger side`);
-  return [
-    ...concernsOf('failed-hook', failedHooksIn(history).map(describeFailedHook)),
-    ...concernsOf('no-evidence', ofMildFaults),
-    ...concernsOf('not-tried', ofPartitions),
-    ...concernsOf('not-tried', missingAnswersIn(history, needsAnswer)),
-  ];
+  const ofPartitions = groupsOf(requestsDuring(history, 'partition'), ({ action }) => action).flatMap((requests) => {
+    const because = `no \`${requests[0].action}\` was answered during a partition, even on its larger side`;
+    return answerTo(requests, { kind: 'not-tried', because });
+  });
+  return [...hooksIn(history), ...ofMildFaults, ...ofPartitions, ...neededAnswersIn(history, needsAnswer)];
 }
 
-/** Names each nemesis under which none of the needed answers came. A request does not count if another fault can explain its wait. */
-function missingAnswersIn(history: History, needsAnswer: Plan['needsAnswer']): string[] {
+/** Seeks one of the needed answers under each nemesis. A request does not count if another fault can explain its wait. */
+function neededAnswersIn(history: History, needsAnswer: Plan['needsAnswer']): Sought[] {
   if (needsAnswer === undefined) return [];
   const faults = faultsOf(history);
   const isNeeded = (request: Operation): boolean =>
@@ -49,8 +45,9 @@ function missingAnswersIn(history: History, needsAnswer: Plan['needsAnswer']): s
     const requests = same
       .flatMap(({ from, confirmedAt = from, until }) => calledIn(history.operations, { from: confirmedAt, to: until }))
       .filter(isNeeded);
-    if (requests[0] === undefined || requests.some(gotReply)) return [];
-    return `no \`${requests[0].action}\` was answered under the fault \`${same[0].nemesis}\``;
+    if (requests[0] === undefined) return [];
+    const because = `no \`${requests[0].action}\` was answered under the fault \`${same[0].nemesis}\``;
+    return { kind: 'not-tried', because, isSeen: requests.some(gotReply) };
   });
 }
 
@@ -60,19 +57,24 @@ const gotReply = ({ completion }: Operation): boolean => statusOf(completion) !=
 const isLost = (completion: Completion): boolean =>
   hasErrorKind(completion, 'timeout') || hasErrorKind(completion, 'unreachable');
 
-/** The hooks that never succeeded, although they were called while no fault was in place. */
-function failedHooksIn(history: History): string[] {
+/** Seeks a success of each hook that was called while no fault was in place. */
+function hooksIn(history: History): Sought[] {
   const faults = faultsOf(history);
   const isUndisturbed = ({ from, until: to }: Injected): boolean =>
     !faults.some((fault) => overlaps(fault, { from, to }));
-  return [...new Set(hooksOf(history).map(({ options }) => String(options.action)))].filter((action) => {
+  return [...new Set(hooksOf(history).map(({ options }) => String(options.action)))].flatMap((action) => {
     const calls = callsOf(history, action);
-    return !calls.some(hasSucceeded) && calls.some(isUndisturbed);
+    const isSeen = calls.some(hasSucceeded);
+    return isSeen || calls.some(isUndisturbed)
+      ? { kind: 'failed-hook', because: describeFailedHook(action), isSeen }
+      : [];
   });
 }
 
-const isSilence = (requests: readonly Operation[]): boolean =>
-  requests.length >= minRequests && !requests.some(wasAnswered);
+function answerTo(requests: readonly Operation[], sought: Sought): Sought[] {
+  const isSeen = requests.some(wasAnswered);
+  return isSeen || requests.length >= minRequests ? [{ ...sought, isSeen }] : [];
+}
 
 /** A refusal is an answer. */
 const wasAnswered = ({ completion }: Operation): boolean => completion.type !== 'info' && !isLost(completion);

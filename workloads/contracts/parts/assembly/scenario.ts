@@ -13,7 +13,7 @@ import { type ContractDefinition, functionNameOf, type Given, type Plan } from '
 import { recovered, unrepairedNodes } from '../recovery.ts';
 import { onBusyHost } from '../time/busy-host.ts';
 import { triesCandidates, withValidProposal } from '../unpromised.ts';
-import { missingEvidence } from './evidence.ts';
+import { soughtEvidence } from './evidence.ts';
 import { proving } from './proofs.ts';
 
 export function scenarioOf<Promises extends object>(
@@ -45,7 +45,7 @@ export function scenarioOf<Promises extends object>(
   const mayRefuse = (history: History): readonly NodeId[] =>
     (definition.mayRefuse ?? unrepairedNodes)(history, promises);
   const recover = (controls: RecoveryControls): Promise<void> => definition.recover(controls, given);
-  const situation = situationWith((history) => missingEvidence(history, needsAnswer));
+  const situation = situationWith((history) => soughtEvidence(history, needsAnswer));
   const waitsLong = definition.patterns.some((pattern) => 'hasSequences' in pattern);
   return {
     concurrency: 1,
@@ -56,6 +56,7 @@ export function scenarioOf<Promises extends object>(
     failover: true,
     // Steps that send every operation say themselves which ones had to succeed.
     ...(load === undefined && { leastSuccess: 0 }),
+    ...defined({ nodes: own.nodes }),
     ...tuning,
     duration: Math.ceil(plan.duration),
     workload,

@@ -1,0 +1,125 @@
+/** `pitchpole shrink` for a history with stored rounds. One from containers is shrunk in the simulator, if its steps fail there too. */
+import type { Context } from '../../controller/context.ts';
+import type { Project } from '../../controller/lookup.ts';
+import type { Settings } from '../../controller/options/options.ts';
+import { publish, type Request } from '../../controller/results/publish.ts';
+import { prepareServices, worldFlags } from '../../controller/running/simulated-services.ts';
+import { overwrite, slowProgress } from '../../controller/screen.ts';
+import { encodeVariant } from '../../harness/core/codec/commands.ts';
+import type { Finding, ShrunkRun } from '../../harness/core/model/finding.ts';
+import type { History, Nanos } from '../../harness/core/model/types.ts';
+import { failuresIn } from '../../harness/core/search/failures.ts';
+import { isKnown } from '../../harness/core/test/known.ts';
+import { defined } from '../../harness/core/util/defined.ts';
+import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
+import { shellWord } from '../../harness/core/util/shell.ts';
+import { originOf } from '../../harness/run/replay.ts';
+import { findingOfRuns } from '../../harness/suite/results/single-runs.ts';
+import { createSession } from '../../harness/suite/runners/session.ts';
+import { shrinkBySteps } from '../../harness/suite/shrink/by-steps.ts';
+import { createPool, defaultWorkers } from '../../harness/suite/workers/pool.ts';
+import { proofLines } from '../../reports/contract.ts';
+import { shrunkSize } from '../../reports/model.ts';
+import { storedReplay } from '../../reports/replay-command.ts';
+import type { ShrinkSummary } from '../output/shrink-text.ts';
+import { refuseWorld } from './refusals.ts';
+
+interface Options {
+  /** The argument of the command. */
+  readonly what: string;
+  readonly project: Project;
+  readonly settings: Settings;
+  readonly limit: Nanos | undefined;
+  readonly json: boolean | undefined;
+}
+
+export async function shrinkSteps(context: Context, history: History, options: Options): Promise<number> {
+  const { what, project, settings, limit, json } = options;
+  const { stdout, stderr } = context;
+  const { target, pattern, test, seed, nodes, overrides: changed = {} } = originOf(history.header, project.registry);
+  refuseWorld({ target, pattern }, 'sim');
+  const [anomaly] = failuresIn(
+    test.scenario.checkers.map((checker) => checker.check(history)),
+    changed.known,
+  );
+  if (anomaly === undefined) throw noFailure();
+  // The user may ask for a known failure to be shrunk.
+  const known = changed.known?.filter((entry) => !isKnown({ name: anomaly }, [entry]));
+  const overrides = { ...changed, ...defined({ known }) };
+  const { provenances } = await prepareServices(context, {
+    chosen: [{ target, pattern }],
+    nodes,
+    recorded: history.header,
+  });
+  const request: Request = {
+    purpose: 'follow-up',
+    project,
+    settings,
+    world: 'sim',
+    baseSeed: seed,
+    seeds: 1,
+    patterns: [pattern.id],
+    command: ['shrink', shellWord(what)],
+    replay: () => ({ flags: worldFlags(target, 'sim', project), provenance: provenances[target.name] }),
+  };
+  const searching = stderr.live ? (text: string) => overwrite(stderr, text) : slowProgress(stderr, pattern.id);
+  const { workers = defaultWorkers() } = settings;
+  const pool = createPool({ workers, registry: project.registry, registryUrl: project.url });
+  const { result, paths } = await publish(context, request, async ({ store, signal }) => {
+    signal.addEventListener('abort', () => void pool.close());
+    const own = { target, pattern, test, overrides, store, signal, searching };
+    const session = createSession(pool, { ...own, errors: [], mayRefuse: true, heartbeat() {} });
+    const shrunk = await shrinkBySteps(session, history, {
+      anomaly,
+      name: 'shrunk',
+      isThorough: true,
+      limitMs: limit && limit / 1e6,
+    });
+    overwrite(stderr, '');
+    if (shrunk === undefined) throw noRecurrence(anomaly, signal);
+    return { findings: [findingOfRuns({ target, pattern, test, runs: { fixed: shrunk.run }, shrunk })] };
+  }).finally(pool.close);
+
+  const finding = result.findings[0] as Finding;
+  const shrunk = finding.tests[0]?.shrunk as Required<ShrunkRun>;
+  const { run, of: before, steps, runs, milliseconds, finished } = shrunk;
+  const file = run.replayFile as string;
+  const summary: ShrinkSummary = {
+    anomaly,
+    variant: 'fixed',
+    seed: run.seed,
+    before,
+    after: { operations: run.operations, faults: run.faults, nodes: before.nodes, steps },
+    runs,
+    milliseconds,
+    finished,
+    file,
+    replay: storedReplay(file, finding),
+    report: paths.at(-1),
+    settings: {},
+  };
+  const lines = [
+    `${anomaly} in ${shrunkSize(shrunk)}`,
+    '',
+    ...proofLines(finding),
+    '',
+    `replay   ${summary.replay}`,
+    `report   ${summary.report}`,
+  ];
+  stdout.write(`${json ? JSON.stringify(encodeVariant(summary), null, 2) : lines.join('\n')}\n`);
+  return context.signal.aborted ? exitCodes.interrupted : 0;
+}
+
+const noFailure = (): HarnessError =>
+  new HarnessError({
+    code: 'bad-usage',
+    message: 'This run has no violation, so there is no failure to shrink.',
+    hint: 'Pass the seed or the history of a failing run.',
+  });
+
+const noRecurrence = (anomaly: string, { aborted }: AbortSignal): HarnessError =>
+  new HarnessError({
+    code: aborted ? 'interrupted' : 'no-match',
+    message: `These steps did not produce ${anomaly} in the simulator, on any of the seeds tried.`,
+    hint: 'Raise --limit, or count how often they fail with `pitchpole replay <history> -w sim --seeds 50`.',
+  });

@@ -1,0 +1,84 @@
+/** Shrinks a failure with stored rounds on all workers of the simulator, and stores the result. */
+import { storedRoundsOf } from '../../core/measure/episodes.ts';
+import { counted, formatDuration } from '../../core/measure/format.ts';
+import { injectedFaults } from '../../core/measure/phases.ts';
+import type { Overrides, RunResult, ShrunkRun } from '../../core/model/finding.ts';
+import type { History } from '../../core/model/types.ts';
+import { showsFailure } from '../../core/search/failures.ts';
+import type { Round } from '../../core/search/round.ts';
+import { unacceptedIn } from '../../core/test/known.ts';
+import { defined } from '../../core/util/defined.ts';
+import { canContinue, createSession, record, type Session, save, type TaskOptions } from '../runners/session.ts';
+import { countSteps } from './round-edits.ts';
+import { type Failing, shrinkRounds } from './rounds.ts';
+
+interface Request {
+  readonly anomaly: string;
+  /** The last part of the file name. */
+  readonly name: string;
+  readonly isThorough: boolean;
+  readonly limitMs?: number | undefined;
+}
+
+const defaultLimitMs = 90_000;
+
+/** Resolves to undefined if the history has no rounds, or if they did not fail again. An interruption keeps the smallest run so far. */
+export async function shrinkBySteps(
+  session: Session<TaskOptions>,
+  history: History,
+  { anomaly, name, isThorough, limitMs = defaultLimitMs }: Request,
+): Promise<ShrunkRun | undefined> {
+  const stored = storedRoundsOf(history);
+  if (stored === undefined) return undefined;
+  const { pool, base, options } = session;
+  const { nodes, set, known } = options.overrides;
+  const playing = (rounds: readonly Round[]): Overrides => ({
+    ...defined({ nodes, set, known }),
+    isTrial: true,
+    rounds,
+  });
+  const startedAt = performance.now();
+  const elapsedMs = (): number => Math.round(performance.now() - startedAt);
+  const leftMs = (): number => Math.max(0, Math.round(limitMs) - elapsedMs());
+
+  async function play(rounds: readonly Round[], seed: number): Promise<(Failing & { run: RunResult }) | undefined> {
+    const task = { ...base, overrides: playing(rounds), seed, limitMs: leftMs() };
+    // The failure is established, so a candidate that aborts is merely no use.
+    const result = await pool.run({ kind: 'trial', ...task }).catch(() => undefined);
+    if (result?.kind !== 'trial') return undefined;
+    const { run } = result;
+    if (!unacceptedIn(run, known).some((found) => showsFailure(found, anomaly))) return undefined;
+    return { run, seed, operations: run.operations, rounds: storedRoundsOf(run.history) ?? rounds };
+  }
+  const original = { rounds: stored, seed: history.header.seed, operations: history.operations.length };
+  const { smallest, runs, finished } = await shrinkRounds(original, {
+    width: pool.width,
+    isThorough,
+    play,
+    hasTime: () => leftMs() > 0 && canContinue(session),
+    progress({ rounds, operations }) {
+      const size = `${counted(countSteps(rounds), 'step')} and ${counted(operations, 'operation')}`;
+      options.searching(`shrinking ${anomaly}, at most ${formatDuration(leftMs() * 1e6)} left: ${size}`);
+    },
+  });
+  if (smallest === undefined) return undefined;
+
+  const own = createSession<TaskOptions>(pool, { ...options, overrides: playing(smallest.rounds), errors: [] });
+  const withLogs = await record(own, smallest, { name, ...defined({ hash: smallest.run.hash }) });
+  if (own.options.errors.length > 0) return undefined;
+  const { length: size } = history.header.nodes;
+  return {
+    run: withLogs ?? save(own, smallest.run, name),
+    of: {
+      operations: original.operations,
+      faults: injectedFaults(history).length,
+      nodes: size,
+      steps: countSteps(stored),
+    },
+    nodes: size,
+    steps: countSteps(smallest.rounds),
+    runs,
+    finished,
+    milliseconds: elapsedMs(),
+  };
+}

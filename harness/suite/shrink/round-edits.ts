@@ -1,0 +1,88 @@
+/** The ways to make a list of rounds smaller or plainer. */
+
+import type { Move, Round, Step } from '../../core/search/round.ts';
+import { defined } from '../../core/util/defined.ts';
+
+export interface Edit {
+  /** Stays the same after other edits. */
+  readonly name: string;
+  /** What it is worth, in steps. */
+  readonly gain: number;
+  /** A first guess at the probability that the failure needs what it takes away. */
+  readonly risk: number;
+  /** The round or the step that it changes. */
+  readonly of: Round | Step;
+  readonly change: 'drop' | Change;
+}
+
+/** A field that is undefined is removed. */
+type Change = Partial<Step> | Partial<Pick<Round, 'rate' | 'ending'>> | { readonly hooksEveryMs: undefined };
+
+export const countSteps = (rounds: readonly Round[]): number =>
+  rounds.reduce((sum, { steps }) => sum + steps.length, 0);
+
+/** If two edits change the same field, the first counts. */
+export function applyEdits(rounds: readonly Round[], edits: readonly Edit[]): Round[] {
+  function edited<Part extends Round | Step>(part: Part): Part[] {
+    const changes = edits.filter(({ of }) => of === part).map(({ change }) => change);
+    return changes.includes('drop') ? [] : [defined(Object.assign({}, part, ...changes.reverse())) as Part];
+  }
+  return rounds.flatMap(edited).map((round) => ({ ...round, steps: round.steps.flatMap(edited) }));
+}
+
+/** The last round has shown the failure. The earlier another one is, the less it is likely to matter. */
+export const fewerRounds = (rounds: readonly Round[]): Edit[] =>
+  rounds.slice(0, -1).map((round, index) => {
+    const distance = rounds.length - 1 - index;
+    return { name: `${round.stream} at ${distance}`, gain: 1, risk: 0.1 / distance ** 2, of: round, change: 'drop' };
+  });
+
+/** About so many steps are needed for a failure. */
+const usualSteps = 2.5;
+
+export function fewerSteps(rounds: readonly Round[]): Edit[] {
+  const risk = Math.min(0.5, usualSteps / countSteps(rounds));
+  return rounds.flatMap((round) =>
+    round.steps.map((step) => ({ name: `${round.stream}.${step.stream}`, gain: 1, risk, of: step, change: 'drop' })),
+  );
+}
+
+export const fewerOperations = (rounds: readonly Round[]): Edit[] =>
+  rounds.flatMap((round) => {
+    const { stream, rate, ending, steps } = round;
+    const changes: Change[] = [];
+    if (rate > 0) changes.push({ rate: 0 });
+    if (rate > 1) changes.push({ rate: Math.ceil(rate / 3) });
+    if (ending !== 'read') changes.push({ ending: 'read' });
+    const ofSteps = steps.flatMap((step) => {
+      const { move } = step;
+      if (move.do !== 'send' || move.count <= 1) return [];
+      return editOf(`${stream}.${step.stream}`, step, { move: { ...move, count: Math.ceil(move.count / 3) } }, 0.5);
+    });
+    return [...changes.map((change) => editOf(`${stream}`, round, change, 1.5)), ...ofSteps];
+  });
+
+export const plainerSteps = (rounds: readonly Round[]): Edit[] =>
+  rounds.flatMap((round) => [
+    ...(round.hooksEveryMs === undefined ? [] : [editOf(`${round.stream}`, round, { hooksEveryMs: undefined }, 1)]),
+    ...round.steps.flatMap((step) => {
+      const changes: Change[] = plainerMoves(step.move).map((move) => ({ move }));
+      if (step.trigger.on !== 'time') changes.push({ trigger: { on: 'time' } });
+      if (step.delayMs > 0) changes.push({ delayMs: 0 });
+      return changes.map((change) => editOf(`${round.stream}.${step.stream}`, step, change, 0.25));
+    }),
+  ]);
+
+/** Each uses the same nemesis, because the promises may allow no other. */
+function plainerMoves(move: Move): Move[] {
+  if (move.do === 'leave' && move.othersReturn) return [{ ...move, othersReturn: false }];
+  return move.do === 'restart-without' ? [{ do: 'restart', by: move.by }] : [];
+}
+
+const editOf = (place: string, of: Edit['of'], change: Change, gain: number): Edit => ({
+  name: `${place} ${JSON.stringify(Object.entries(change))}`,
+  gain,
+  risk: 0.4,
+  of,
+  change,
+});

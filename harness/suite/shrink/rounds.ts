@@ -1,0 +1,125 @@
+/**
+ * Shrinks the rounds of a failure. Any edit changes all later timings, so a candidate that passes proves little. Each edit therefore has a
+ * risk, which grows with every such candidate, and the next candidate makes the edits that promise the most.
+ */
+import type { Round } from '../../core/search/round.ts';
+import { seedOf } from '../../run/run-config.ts';
+import {
+  applyEdits,
+  countSteps,
+  type Edit,
+  fewerOperations,
+  fewerRounds,
+  fewerSteps,
+  plainerSteps,
+} from './round-edits.ts';
+
+export interface Failing {
+  readonly rounds: readonly Round[];
+  readonly seed: number;
+  readonly operations: number;
+}
+
+export interface RoundShrinking<Found extends Failing> {
+  /** The number of candidates at a time. */
+  readonly width: number;
+  /** Tries each edit on more seeds. */
+  readonly isThorough: boolean;
+  /** Resolves to undefined unless the same failure recurs. */
+  play(rounds: readonly Round[], seed: number): Promise<Found | undefined>;
+  hasTime(): boolean;
+  progress(best: Failing): void;
+}
+
+export interface ShrunkRounds<Found> {
+  /** Undefined if no candidate has failed. */
+  readonly smallest: Found | undefined;
+  readonly runs: number;
+  readonly finished: boolean;
+}
+
+/** A failure of this size is read at a glance. */
+const short = { steps: 5, operations: 50 };
+/** The assumed probability that a candidate fails if it has all that the failure needs. */
+const recurrence = 0.4;
+/** An edit is given up when it promises fewer steps than this. */
+const leastPromise = {
+  thorough: { whileLong: 0.0005, onceShort: 0.1 },
+  quick: { whileLong: 0.1, onceShort: 0.3 },
+};
+
+export async function shrinkRounds<Found extends Failing>(
+  original: Failing,
+  options: RoundShrinking<Found>,
+): Promise<ShrunkRounds<Found>> {
+  const { width, isThorough, play, hasTime, progress } = options;
+  const { whileLong, onceShort } = leastPromise[isThorough ? 'thorough' : 'quick'];
+  const risks = new Map<string, number>();
+  const tried = new Set<string>();
+  let smallest: Found | undefined;
+  let runs = 0;
+
+  const worthwhile = (edits: readonly Edit[], least: number): Edit[] =>
+    edits
+      .map((edit) => ({ ...edit, risk: risks.get(edit.name) ?? edit.risk }))
+      .filter((edit) => promiseOf([edit]) >= least);
+  function nextEdits({ rounds, operations }: Failing): Edit[] {
+    // A candidate with many rounds is slow, so they go first.
+    const ofRounds = worthwhile(fewerRounds(rounds), 0.5);
+    if (ofRounds.length > 0) return mostPromising(ofRounds);
+    const hasManySteps = countSteps(rounds) > short.steps;
+    const otherSeed = rounds.slice(-1).map((of): Edit => ({ name: 'seed', gain: 0.5, risk: 0.5, of, change: {} }));
+    return mostPromising([
+      ...worthwhile([...fewerRounds(rounds), ...fewerSteps(rounds)], hasManySteps ? whileLong : onceShort),
+      ...worthwhile(fewerOperations(rounds), operations > short.operations ? whileLong : onceShort),
+      ...worthwhile(operations > short.operations || smallest === undefined ? otherSeed : [], whileLong),
+      ...worthwhile(hasManySteps ? [] : plainerSteps(rounds), leastPromise.thorough.onceShort),
+    ]);
+  }
+  async function attempt(base: Failing, edits: readonly Edit[]): Promise<void> {
+    const rounds = applyEdits(base.rounds, edits);
+    const text = JSON.stringify(rounds);
+    runs++;
+    const seed = tried.has(text) ? seedOf(original.seed, runs) : base.seed;
+    tried.add(text);
+    // Bayes' rule for a candidate that passes. It is applied beforehand, so that the other workers try something else.
+    for (const { name, risk } of edits) risks.set(name, risk / (1 - recurrence * safetyOf(edits)));
+    const found = await play(rounds, seed);
+    if (found === undefined) return;
+    const best = smallest ?? original;
+    const isPlainer = best === base && found.operations <= Math.max(best.operations, short.operations);
+    if (smallest === undefined || isPlainer || isSmaller(found, best)) smallest = found;
+    // Another worker was faster, so these edits are made again on its result.
+    else if (best !== base) for (const { name, risk } of edits) risks.set(name, risk / 2);
+  }
+
+  const running = new Set<Promise<void>>();
+  while (hasTime()) {
+    const best = smallest ?? original;
+    progress(best);
+    const edits = running.size < width ? nextEdits(best) : [];
+    if (edits.length > 0) {
+      const candidate: Promise<void> = attempt(best, edits).finally(() => running.delete(candidate));
+      running.add(candidate);
+    } else if (running.size > 0) await Promise.race(running);
+    else return { smallest, runs, finished: true };
+  }
+  await Promise.all(running);
+  return { smallest, runs, finished: false };
+}
+
+const isSmaller = (a: Failing, b: Failing): boolean =>
+  (countSteps(a.rounds) - countSteps(b.rounds) || a.rounds.length - b.rounds.length || a.operations - b.operations) < 0;
+
+/** The probability that the failure needs nothing that these edits take away. */
+const safetyOf = (edits: readonly Edit[]): number => edits.reduce((product, { risk }) => product * (1 - risk), 1);
+
+/** The expected gain of making these edits together. */
+const promiseOf = (edits: readonly Edit[]): number => safetyOf(edits) * edits.reduce((sum, { gain }) => sum + gain, 0);
+
+function mostPromising(edits: readonly Edit[]): Edit[] {
+  const chosen: Edit[] = [];
+  for (const edit of edits.toSorted((a, b) => promiseOf([b]) - promiseOf([a])))
+    if (promiseOf([...chosen, edit]) > promiseOf(chosen)) chosen.push(edit);
+  return chosen;
+}

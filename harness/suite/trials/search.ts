@@ -1,0 +1,150 @@
+/** Runs trials on successive seeds until the time is over. It keeps their totals, and the first trial of each distinct failure. */
+import { anomaliesTitle, counted, formatCount, formatDuration } from '../../core/measure/format.ts';
+import type { DistinctFailure, RunResult, Search, Shard, ShrunkRun } from '../../core/model/finding.ts';
+import type { Nanos } from '../../core/model/types.ts';
+import { failuresIn } from '../../core/search/failures.ts';
+import type { Round } from '../../core/search/round.ts';
+import { addTrials, noTrials, type TrialTotals } from '../../core/search/trials.ts';
+import { unacceptedIn } from '../../core/test/known.ts';
+import { defined } from '../../core/util/defined.ts';
+import { seedText } from '../../core/util/random.ts';
+import { seedOf } from '../../run/run-config.ts';
+import { addVerified, noneVerified, noSearch, verifiedOf, withoutFiles } from '../results/runs.ts';
+import type { TestRuns } from '../results/test-result.ts';
+import type { SimOptions } from '../runners/session.ts';
+import { distinctAmong } from './results.ts';
+import type { Trial } from './trial.ts';
+
+export type SearchPlan =
+  /** Draws new rounds for this much real time. */
+  | { readonly kind: 'timed'; readonly time: Nanos; readonly keepGoing: boolean }
+  /** Plays the rounds of a stored run, which had these nemeses, on each seed of the suite. */
+  | { readonly kind: 'stored'; readonly rounds: readonly Round[]; readonly nemeses: readonly string[] };
+
+/** Performs the trials of one test in one world. */
+export interface TrialRunner {
+  /** The number of trials at a time. */
+  readonly width: number;
+  /** With less time left, another trial is not worth its start. */
+  readonly shortestTrial: Nanos;
+  /** Resolves to undefined after an interruption or an error. A trial that broke off has no run. */
+  perform(request: TrialRequest): Promise<Trial | Pick<Trial, 'totals'> | undefined>;
+  /** Returns a run with its stored history and logs, or undefined if an interruption has left none. */
+  keep(run: RunResult): Promise<RunResult | undefined>;
+  discard?(run: RunResult): void;
+  shrink?(failure: DistinctFailure): Promise<ShrunkRun | undefined>;
+}
+
+interface TrialRequest {
+  readonly seed: number;
+  readonly timeLeft: Nanos;
+  /** Aborted when the search needs no further result. */
+  readonly ended: AbortSignal;
+  heartbeat(doing?: string): void;
+}
+
+/** With fewer successes, a search shows less than a script does. */
+const minSuccesses = 100;
+
+export async function searchByTrials(
+  runner: TrialRunner,
+  job: SimOptions,
+  plan: SearchPlan,
+  shard: Shard = { index: 1, of: 1 },
+): Promise<TestRuns> {
+  const { test, baseSeed, known, signal, errors } = job;
+  const startedAt = performance.now();
+  const elapsedMs = (): number => Math.round(performance.now() - startedAt);
+  const timeLeft = (): Nanos => (plan.kind === 'timed' ? plan.time - elapsedMs() * 1e6 : Number.POSITIVE_INFINITY);
+  const stopsAtFailure = plan.kind === 'timed' && !plan.keepGoing;
+  const end = new AbortController();
+  let begun = 0;
+  let totals = noTrials;
+  let verified = noneVerified;
+  let failures: DistinctFailure[] = [];
+  /** The first trial of each kind that has not failed. The report shows one of them if none fails. */
+  const samples: Partial<Record<'doubtful' | 'valid' | 'unknown', RunResult>> = {};
+
+  const isNew = (run: RunResult): boolean => unacceptedIn(run, known).length > 0;
+  const heartbeat = (doing?: string): void =>
+    job.searching([...progressOf(totals, timeLeft()), doing ?? []].flat().join(', '));
+  function hasMore(): boolean {
+    if (end.signal.aborted || signal.aborted || errors.length > 0) return false;
+    return plan.kind === 'stored' ? begun < job.seeds : begun === 0 || timeLeft() > runner.shortestTrial;
+  }
+  function add({ run, totals: { doubt } }: Trial): void {
+    verified = addVerified(verified, { ...verifiedOf(run), failed: [], inconclusive: [], alarmed: [] });
+    if (run.valid !== 'invalid') samples[doubt === undefined ? run.valid : 'doubtful'] ??= run;
+    const own = failuresIn(run.verdicts, known).map((anomaly) => ({
+      anomaly,
+      trials: 1,
+      foundAfterMs: elapsedMs(),
+      run,
+    }));
+    failures = distinctAmong([...failures, ...own], known);
+    const firsts = failures.filter((failure) => failure.run === run).map(({ anomaly }) => anomaly);
+    if (firsts.length === 0 && !Object.values(samples).includes(run)) runner.discard?.(run);
+    if (firsts.length === 0 || !isNew(run)) return;
+    job.announce(
+      `failed on seed ${seedText(run.seed)} after ${formatDuration(elapsedMs() * 1e6)}: ${anomaliesTitle(firsts)}`,
+    );
+    if (stopsAtFailure) end.abort();
+  }
+  async function runLane(): Promise<void> {
+    while (hasMore()) {
+      const seed = seedOf(baseSeed, begun++ * shard.of + shard.index - 1);
+      const trial = await runner.perform({ seed, timeLeft: timeLeft(), ended: end.signal, heartbeat });
+      if (trial === undefined) return end.abort();
+      totals = addTrials(totals, trial.totals);
+      if ('run' in trial) add(trial);
+      heartbeat();
+    }
+  }
+  const lanes = Array.from({ length: runner.width }, runLane);
+  // After a refusal, the other clusters must be gone before it is thrown.
+  await Promise.all(lanes).finally(() => {
+    end.abort();
+    return Promise.allSettled(lanes);
+  });
+  const milliseconds = elapsedMs();
+
+  const told: DistinctFailure[] = [];
+  for (const failure of failures) {
+    const stored = told.find(({ run }) => run.seed === failure.run.seed)?.run ?? (await runner.keep(failure.run));
+    const kept = { ...failure, run: stored ?? failure.run };
+    const isShrunk = plan.kind === 'timed' && isNew(failure.run) && (plan.keepGoing || told.length === 0);
+    told.push({ ...kept, ...defined({ shrunk: isShrunk ? await runner.shrink?.(kept) : undefined }) });
+  }
+  const usual = 2 * totals.inconclusive > totals.trials ? samples.unknown : samples.valid;
+  const sample = told.length === 0 ? (samples.doubtful ?? usual) : undefined;
+  for (const run of Object.values(samples)) if (run !== sample) runner.discard?.(run);
+  const shown = sample === undefined ? told[0]?.run : await runner.keep(sample);
+  return {
+    search: { ...totals, ...needsOf(plan, test), milliseconds, failures: told },
+    verified: { ...verified, tried: totals.trials, failed: [...new Set(told.map(({ run }) => run))].map(withoutFiles) },
+    searched: noSearch,
+    interrupted: signal.aborted,
+    ...defined({ shown, shrunk: told[0]?.shrunk, error: errors[0] }),
+  };
+}
+
+function needsOf(
+  plan: SearchPlan,
+  { scenario: { steps } }: SimOptions['test'],
+): Pick<Search, 'needs' | 'storedNemeses'> {
+  if (plan.kind === 'stored')
+    return { needs: { successes: 1, fault: plan.nemeses.length > 0 }, storedNemeses: plan.nemeses };
+  // A run without rounds decides by itself whether it has seen enough.
+  if (!steps?.hasEpisodes) return { needs: { successes: 0, fault: false } };
+  return { needs: { successes: minSuccesses, fault: steps.nemeses.length > 0 } };
+}
+
+function progressOf({ trials, failed, coverage }: TrialTotals, timeLeft: Nanos): string[] {
+  const leaderChanges = Object.values(coverage.counts).flatMap((items) => items['leader changes'] ?? []);
+  return [
+    ...(Number.isFinite(timeLeft) ? [timeLeft > 0 ? `${formatDuration(timeLeft)} left` : 'ending'] : []),
+    counted(trials, 'trial'),
+    ...leaderChanges.map((count) => counted(count, 'leader change')),
+    `${formatCount(failed)} failed`,
+  ];
+}
