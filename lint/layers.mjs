@@ -54,7 +54,7 @@ const layers = [
   { files: ['harness/worlds/process'], folders: ['core', 'sim'], packages: ['node:*'] },
   { files: ['harness/histories'], folders: ['core'], packages: ['node:*', 'zod'] },
   { files: ['harness/worlds/compose'], folders: ['core', 'docker'] },
-  { files: ['harness/service'], folders: ['core'] },
+  { files: ['harness/service'], folders: ['core', 'common'] },
   { files: ['harness/record'], folders: ['core', 'common', 'service'] },
   { files: ['harness/record/command'], folders: ['core'], packages: ['node:*', 'execa'] },
   { files: ['harness/points'], folders: ['core', 'service', 'record'] },

@@ -1,7 +1,8 @@
-/** Sends one HTTP request: with `fetch`, or with the simulator's faster transport if that does the same. Neither follows redirects. */
+/** Sends one HTTP request: with `fetch`, or with a faster transport if that does the same. Neither follows redirects. */
 
 import type { Connection } from '../core/model/target.ts';
 import { defined } from '../core/util/defined.ts';
+import { type Dispatcher, poolOf, viaPool } from './http-pool.ts';
 
 export type HttpHeaders = Readonly<Record<string, string>>;
 
@@ -30,7 +31,7 @@ export interface HttpRequest extends Omit<RequestInit, 'headers' | 'redirect' | 
 }
 
 export function viaFetch(
-  { http }: Connection,
+  { http }: Pick<Connection, 'http'>,
   url: URL,
   { timeoutMs, host, ...request }: HttpRequest,
 ): Promise<Response> {
@@ -40,21 +41,16 @@ export function viaFetch(
   return fetch(url, { ...request, redirect: 'manual', signal: AbortSignal.timeout(timeoutMs), ...dispatching });
 }
 
-interface Dispatcher {
-  dispatch(options: { readonly headers: HttpHeaders; readonly body?: unknown }, handler: object): boolean;
-}
-
 /**
  * Puts back what `fetch` drops on the way to its connection pool: a `Host` header, and sometimes the body when it repeats a request
  * after HTTP 421. The service would then store an empty value. Each version of undici's handlers has its own pool.
  */
 function restoring(host: string | undefined, body: string | undefined): Dispatcher {
-  const poolOf = (version: number): Dispatcher =>
-    Reflect.get(globalThis, Symbol.for(`undici.globalDispatcher.${version}`));
   return {
     dispatch(options, handler) {
       const headers = { ...options.headers, ...defined({ host }) };
-      return poolOf('onHeaders' in handler ? 1 : 2).dispatch({ ...options, headers, ...defined({ body }) }, handler);
+      const pool = poolOf('onHeaders' in handler ? 1 : 2) as Dispatcher;
+      return pool.dispatch({ ...options, headers, ...defined({ body }) }, handler);
     },
   };
 }
@@ -66,13 +62,17 @@ const isPlainHeader = ([name, value]: readonly [string, string]): boolean =>
   !/^(host|connection|keep-alive|upgrade|expect|content-length|(accept|transfer)-encoding|if-.*|range)$/.test(name);
 
 /** For a request whose response is read as text. */
-export async function sendPlain(connection: Connection, url: URL, request: HttpRequest): Promise<Reply> {
+export async function sendPlain(connection: Pick<Connection, 'http'>, url: URL, request: HttpRequest): Promise<Reply> {
   const { http } = connection;
   const { method = 'GET', headers, body, timeoutMs, host } = request;
   const isText = body === undefined || typeof body === 'string';
-  if (http === undefined || !isText || !Object.entries(headers).every(isPlainHeader))
-    return viaFetch(connection, url, request);
-  const response = await http({ url, method, headers: host ? { ...headers, host } : headers, body, timeoutMs });
+  if (!isText || !Object.entries(headers).every(isPlainHeader)) return viaFetch(connection, url, request);
+  const plain = { url, method, headers: host ? { ...headers, host } : headers, body, timeoutMs };
+  if (http === undefined) {
+    const pool = poolOf(1);
+    return pool === undefined ? viaFetch(connection, url, request) : viaPool(pool, plain);
+  }
+  const response = await http(plain);
   const { status } = response;
   const text = async (): Promise<string> => response.body;
   return {

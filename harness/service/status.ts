@@ -1,8 +1,11 @@
 /** How a service tells that a node is ready, which node leads, and that the cluster has formed. */
+
+import type { PlainConnection, StatusHook } from '../core/model/stack/plain-status.ts';
 import type { System, Target } from '../core/model/target.ts';
 import type { Json, JsonObject, NodeId, Observation } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
 import { Refusal } from '../core/util/errors.ts';
+import { sendPlain } from './http-request.ts';
 import { isObject } from './json.ts';
 import { mistake, preview, requireFunction } from './mistakes.ts';
 
@@ -27,7 +30,7 @@ type Hooks = Pick<System, 'assemble' | 'inspect' | 'ready'> & Pick<Target, 'lead
 
 export function statusHooks(status: ServiceStatus, isClientNode: (node: NodeId) => boolean): Hooks {
   const { health, inspect: source, leads: isLeader, formed } = status;
-  const inspect = typeof source === 'string' ? stateAt(source) : source;
+  const inspect = source === undefined ? undefined : hookFrom(source, (read) => read);
   if (inspect === undefined && (isLeader ?? formed) !== undefined) {
     const message = `\`${isLeader === undefined ? 'formed' : 'leads'}\` needs the state of each node.`;
     throw mistake(message, "Add `inspect`, for example `inspect: '/status'`.");
@@ -39,13 +42,25 @@ export function statusHooks(status: ServiceStatus, isClientNode: (node: NodeId) 
   const leads = isLeader && ((state: Json) => leadershipIn(state, isLeader));
   const isFormed =
     formed ?? (leads && ((states: Readonly<Record<NodeId, JsonObject>>) => Object.values(states).some(leads)));
-  const assemble = status.assemble ?? (isFormed && inspect && untilFormed(inspect, isFormed, isClientNode));
+  const assemble =
+    status.assemble ??
+    (source === undefined
+      ? undefined
+      : isFormed && hookFrom(source, (read) => untilFormed(read, isFormed, isClientNode)));
   return defined({
     inspect,
     leads,
     assemble,
     ready: status.ready ?? (health === undefined ? undefined : isHealthyAt(health)),
   });
+}
+
+type Inspect = NonNullable<System['inspect']>;
+
+function hookFrom<Hook extends object>(source: string | Inspect, build: (inspect: Inspect) => Hook): StatusHook<Hook> {
+  if (typeof source !== 'string') return build(source);
+  const over = (connection: PlainConnection): Hook => build(plainStateAt(source, connection));
+  return Object.assign(build(stateAt(source)), { over });
 }
 
 const leadsExample = "`leads: (state) => state.role === 'leader' && { term: state.term }`";
@@ -69,11 +84,7 @@ function leadershipIn(state: Json, leads: NonNullable<ServiceStatus['leads']>): 
 }
 
 const untilFormed =
-  (
-    inspect: NonNullable<System['inspect']>,
-    isFormed: NonNullable<ServiceStatus['formed']>,
-    isClientNode: (node: NodeId) => boolean,
-  ) =>
+  (inspect: Inspect, isFormed: NonNullable<ServiceStatus['formed']>, isClientNode: (node: NodeId) => boolean) =>
   async (addresses: Readonly<Record<NodeId, string>>): Promise<string> => {
     const nodes = Object.entries(addresses).filter(([node]) => isClientNode(node));
     const states = await Promise.all(
@@ -84,13 +95,25 @@ const untilFormed =
     throw new Error(description);
   };
 
+const timeoutMs = 1000;
+
 async function request(address: string, path: string): Promise<Response> {
-  const response = await fetch(`http://${address}${path}`, { signal: AbortSignal.timeout(1000) });
+  const response = await fetch(`http://${address}${path}`, { signal: AbortSignal.timeout(timeoutMs) });
   if (response.ok) return response;
   await response.body?.cancel();
   throw new Error(`${path} returned HTTP ${response.status}`);
 }
 
 const stateAt = (path: string) => async (address: string) => (await (await request(address, path)).json()) as Json;
+
+const plainStateAt =
+  (path: string, connection: PlainConnection): Inspect =>
+  async (address) => {
+    const reply = await sendPlain(connection, new URL(`http://${address}${path}`), { headers: {}, timeoutMs });
+    if (reply.ok) return JSON.parse(await reply.text()) as Json;
+    // Only `fetch` follows redirects.
+    if (reply.status < 400) return stateAt(path)(address);
+    throw new Error(`${path} returned HTTP ${reply.status}`);
+  };
 
 const isHealthyAt = (path: string) => async (address: string) => (await request(address, path)).ok;

@@ -37,11 +37,14 @@ export type SiteNamer = (call: SiteCall, path: string) => CrashSite | undefined;
 /** @param seesStart If false, the first write or sync of a file has no site, because the call before it is unknown. */
 export function createSiteNamer(seesStart: boolean): SiteNamer {
   const lastCalls = new Map<string, SiteCall>();
+  // Most calls are on the same file as the one before.
+  let last = { path: '', pattern: 'the data folder' };
   return (call, path) => {
+    if (path !== last.path) last = { path, pattern: path === '' ? 'the data folder' : patternOf(path) };
     const previous = lastCalls.get(path);
     if (call === 'remove') lastCalls.delete(path);
     else lastCalls.set(path, call);
-    const name = `${call} ${call === 'rename' ? 'to' : 'of'} ${path === '' ? 'the data folder' : patternOf(path)}`;
+    const name = `${call} ${call === 'rename' ? 'to' : 'of'} ${last.pattern}`;
     // Earlier calls with this path were on another file.
     if (call === 'create' || call === 'rename') return { name, call };
     if (previous !== undefined) return { name: `${name} after ${previous}`, call };

@@ -41,6 +41,8 @@ const firstRevisionWith = {
   lockEvidence: 4,
   /** A long generated history plays rounds of steps, which it stores. */
   storedRounds: 4,
+  /** In the simulator, an `inspect` path is requested without `fetch`. */
+  plainStatus: 4,
 };
 
 export const runsWith = (change: keyof typeof firstRevisionWith, { revision = 0 }: HistoryHeader): boolean =>

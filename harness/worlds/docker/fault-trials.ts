@@ -71,6 +71,7 @@ function faultsOn(image: string): Trials {
   return {
     cut: { grudge },
     hold: { grudge },
+    stall: { nodes },
     reset: { nodes },
     slow: { nodes, mean: 50e6, jitter: 0 },
     loss: { nodes, share: 0.5 },

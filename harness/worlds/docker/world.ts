@@ -9,6 +9,7 @@
 import { randomBytes } from 'node:crypto';
 import { Agent } from 'node:http';
 import { closedAddress } from '../../core/model/stack/closed-address.ts';
+import { withPlainStatus } from '../../core/model/stack/plain-status.ts';
 import type { RunningStack } from '../../core/model/target.ts';
 import { assembledNote, type NodeId } from '../../core/model/types.ts';
 import type { World, WorldOptions } from '../../core/model/world.ts';
@@ -164,7 +165,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     options.onTimed?.('started', phases);
     recordStart(options, started);
     const cluster = createCluster({
-      target,
+      target: withPlainStatus(target, {}),
       variant,
       roles,
       recorder,

@@ -1,6 +1,7 @@
 /** Reads one HTTP/1.1 response from the bytes of a connection, in time that is linear in their number. */
-import { brotliDecompressSync, constants, gunzipSync, inflateRawSync, inflateSync } from 'node:zlib';
+
 import type { PlainResponse } from '../../../core/model/target.ts';
+import { responseText } from '../../common/response-text.ts';
 
 export interface ParsedResponse extends PlainResponse {
   /** The connection can carry another request. */
@@ -35,8 +36,6 @@ interface Input {
 type Reading<T> = Generator<undefined, T>;
 
 const maxHeadBytes = 2 ** 20;
-/** A longer body would not fit in a string. */
-const maxBodyBytes = 500e6;
 
 function* readResponse(input: Input): Reading<ParsedResponse> {
   const [statusLine = '', ...lines] = (yield* readUntil(input, '\r\n\r\n')).split('\r\n');
@@ -55,10 +54,9 @@ function* readResponse(input: Input): Reading<ParsedResponse> {
   if (length !== '0' && /chunked$/i.test(headers.get('transfer-encoding') ?? '')) yield* readChunks(input, parts);
   else if (length === undefined || /^\d+$/.test(length)) yield* readBytes(input, Number(length ?? Infinity), parts);
   else throw new Error('the response has an invalid Content-Length');
-  const body = decompress(Buffer.concat(parts), headers.get('content-encoding') ?? '');
+  const body = responseText(Buffer.concat(parts), headers.get('content-encoding') ?? '');
   const isReusable = minor === '1' && !input.hasEnded && !/close/i.test(headers.get('connection') ?? '');
-  // As in `Response.text`, a byte order mark is dropped.
-  return { status, headers, body: body.toString().replace(/^\uFEFF/, ''), isReusable };
+  return { status, headers, body, isReusable };
 }
 
 function* readUntil(input: Input, delimiter: string): Reading<string> {
@@ -94,21 +92,4 @@ function* readChunks(input: Input, parts: Buffer[]): Reading<void> {
   }
   // Trailers may follow the last chunk.
   while ((yield* readUntil(input, '\r\n')) !== '');
-}
-
-/** Like `fetch`, these accept a stream without its last block. */
-const zlibOptions = { finishFlush: constants.Z_SYNC_FLUSH, maxOutputLength: maxBodyBytes };
-const decoders = new Map<string, (body: Buffer) => Buffer>([
-  ['gzip', (body) => gunzipSync(body, zlibOptions)],
-  ['x-gzip', (body) => gunzipSync(body, zlibOptions)],
-  // Some servers leave out the zlib header.
-  ['deflate', (body) => (((body[0] ?? 0) & 0x0f) === 8 ? inflateSync : inflateRawSync)(body, zlibOptions)],
-  ['br', (body) => brotliDecompressSync(body, { ...zlibOptions, finishFlush: constants.BROTLI_OPERATION_FLUSH })],
-]);
-
-/** As in `fetch`, the body stays as it is if any of the codings is unknown. */
-function decompress(body: Buffer, codings: string): Buffer {
-  const steps = codings.split(',').map((coding) => decoders.get(coding.trim().toLowerCase()));
-  if (body.length === 0 || !steps.every((step) => step !== undefined)) return body;
-  return steps.reduceRight((bytes, step) => step(bytes), body);
 }

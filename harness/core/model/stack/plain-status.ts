@@ -1,0 +1,20 @@
+/** Lets a world send the requests of an `inspect` path as it sends those of clients, which takes far less CPU time than `fetch`. */
+import { defined } from '../../util/defined.ts';
+import type { Connection, Target } from '../target.ts';
+
+export type PlainConnection = Pick<Connection, 'http'>;
+
+/** A hook that pitchpole has made from a path has `over`, which makes it again for a connection. */
+export type StatusHook<Hook> = Hook & { readonly over?: (connection: PlainConnection) => Hook };
+
+export function withPlainStatus(target: Target, connection: PlainConnection): Target {
+  const { system } = target;
+  if (system === undefined) return target;
+  const inspect = hookOver(system.inspect, connection);
+  const assemble = hookOver(system.assemble, connection);
+  if (inspect === undefined) return target;
+  return { ...target, system: { ...system, ...defined({ inspect, assemble }) } };
+}
+
+const hookOver = <Hook>(hook: StatusHook<Hook> | undefined, connection: PlainConnection): Hook | undefined =>
+  hook?.over?.(connection);

@@ -1,0 +1,28 @@
+/** Decodes the body of an HTTP response as `fetch` does. */
+import { brotliDecompressSync, constants, gunzipSync, inflateRawSync, inflateSync } from 'node:zlib';
+
+/** Decompresses the body and drops a byte order mark. `codings` is the header `Content-Encoding`. */
+export const responseText = (body: Buffer, codings: string): string =>
+  decompress(body, codings)
+    .toString()
+    .replace(/^\uFEFF/, '');
+
+/** A longer body would not fit in a string. */
+const maxBodyBytes = 500e6;
+
+/** Like `fetch`, these accept a stream without its last block. */
+const zlibOptions = { finishFlush: constants.Z_SYNC_FLUSH, maxOutputLength: maxBodyBytes };
+const decoders = new Map<string, (body: Buffer) => Buffer>([
+  ['gzip', (body) => gunzipSync(body, zlibOptions)],
+  ['x-gzip', (body) => gunzipSync(body, zlibOptions)],
+  // Some servers leave out the zlib header.
+  ['deflate', (body) => (((body[0] ?? 0) & 0x0f) === 8 ? inflateSync : inflateRawSync)(body, zlibOptions)],
+  ['br', (body) => brotliDecompressSync(body, { ...zlibOptions, finishFlush: constants.BROTLI_OPERATION_FLUSH })],
+]);
+
+/** As in `fetch`, the body stays as it is if any of the codings is unknown. */
+function decompress(body: Buffer, codings: string): Buffer {
+  const steps = codings.split(',').map((coding) => decoders.get(coding.trim().toLowerCase()));
+  if (body.length === 0 || !steps.every((step) => step !== undefined)) return body;
+  return steps.reduceRight((bytes, step) => step(bytes), body);
+}
