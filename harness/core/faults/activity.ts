@@ -4,7 +4,7 @@ import { assert } from '../util/errors.ts';
 import type { SiteCall } from './crash-sites.ts';
 
 export type NodeActivity =
-  /** It has printed a line. Secrets in it are not masked. */
+  /** It has printed a line. It may contain secrets. */
   | { readonly kind: 'line'; readonly node: NodeId; readonly text: string }
   /** It begins to change or sync a file. `site` is the name of that crash site. */
   | { readonly kind: 'file'; readonly node: NodeId; readonly call: SiteCall; readonly site: string }

@@ -54,10 +54,11 @@ function takenDownBy(fault: FaultSpec): readonly NodeId[] {
  * Wraps `inject` so that the heal of a fault on links reports the packets that were sent on them meanwhile.
  *
  * @param nodesKeepCounts the two ends of a link keep its count, so it is lost if a fault takes both down
+ * @param cutsFirst a cut does not wait for the first count. The packets that it drops meanwhile are counted when they are sent again.
  */
 export function countingTraffic(
   { inject, links, nodes }: Pick<Cluster, 'inject' | 'links' | 'nodes'>,
-  { nodesKeepCounts = false } = {},
+  { nodesKeepCounts = false, cutsFirst = false } = {},
 ): Cluster['inject'] {
   const takenDown: NodeId[] = [];
   return async (fault) => {
@@ -67,9 +68,12 @@ export function countingTraffic(
     const earlier = takenDown.length;
     // Counting runs beside the injection and the heal, so that it delays neither.
     const count = () => links().catch(() => undefined);
-    const [before, active] = await Promise.all([count(), inject(fault)]);
+    const countsLate = cutsFirst && fault.kind === 'cut';
+    const [early, active] = await Promise.all([countsLate ? undefined : count(), inject(fault)]);
+    const late = countsLate ? count() : undefined;
     const healAndCount = async (): Promise<Evidence> => {
       const [after, evidence] = await Promise.all([count(), active.heal()]);
+      const before = late === undefined ? early : await late;
       const uncounted = { ...evidence, how: `${evidence.how}; the traffic on these links could not be counted` };
       if (before === undefined || after === undefined) return uncounted;
       const affected = packetsOn(after, isSelected) - packetsOn(before, isSelected);

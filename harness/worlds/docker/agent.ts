@@ -11,7 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { probeAbilities } from './agent/abilities.ts';
 import { type Capture, probeCapture, startCapture } from './agent/calls/capture.ts';
 import { socketCaller } from './agent/engine-call.ts';
-import { createFaults } from './agent/faults.ts';
+import { createFaults, subjectOf } from './agent/faults.ts';
 import { createFileRequests } from './agent/files/requests.ts';
 import { openJournal } from './agent/journal.ts';
 import { createLane } from './agent/lane.ts';
@@ -44,8 +44,8 @@ const onFiles = createFileRequests(call);
 const faults = createFaults({ run, call, journal: openJournal('/journal/leases.jsonl') });
 const crashTraps = createCrashTraps(faults, reply);
 
-// Requests that change packet filters run one at a time, as do requests on processes and disks. Heartbeats, packet
-// counts and requests on calls and traps are not queued.
+// Requests that change packet filters run one at a time, as do requests on processes and disks, unless their subjects differ.
+// Heartbeats, probes, packet counts and requests on calls and traps are not queued.
 const packets = createLane();
 const machines = createLane();
 let lastMessageAt = performance.now();
@@ -68,7 +68,7 @@ else {
       const lane = faults.laneOf(request);
       if (lane === 'none') void work();
       else if (lane === 'both') void packets.add(() => machines.add(work, urgent), urgent);
-      else void (lane === 'packets' ? packets : machines).add(work, urgent);
+      else void (lane === 'packets' ? packets : machines).add(work, urgent, subjectOf(request, lane));
     })
     .on('close', () => void abandon('the controller closed the connection'));
   setInterval(checkHeartbeat, 500);
@@ -163,6 +163,8 @@ async function perform(request: AgentRequest): Promise<Omit<AgentReply, 'id'>> {
       return { evidence: await faults.inject(request.lease, request.fault) };
     case 'heal':
       return { evidence: await faults.heal(request.lease) };
+    case 'probe':
+      return { evidence: await faults.probe(request.fault, request.isHealed) };
     case 'kill':
       return { evidence: await faults.kill(request.node) };
     case 'wipe':

@@ -7,6 +7,7 @@
  */
 
 import { setTimeout as pause } from 'node:timers/promises';
+import { activitiesOf } from '../../core/faults/activity.ts';
 import { caughtUp } from '../../core/faults/caught-up.ts';
 import type { Cluster } from '../../core/faults/cluster.ts';
 import { methodsOf } from '../../core/faults/cluster-methods.ts';
@@ -110,8 +111,9 @@ export function createCluster(parts: ClusterParts): Cluster {
   const injectNow = onNodesWithData(injectFrom(table, cannot), injector);
   const inject = countingTraffic(
     { nodes: ids, links, inject: (fault) => parts.malfunctions.attempt(injectNow(fault)) },
-    { nodesKeepCounts: true },
+    { nodesKeepCounts: true, cutsFirst: parts.laterProbes !== undefined },
   );
+  const { files, ...traps } = crashTraps(parts, injector, inject);
 
   return {
     world: 'docker',
@@ -131,7 +133,8 @@ export function createCluster(parts: ClusterParts): Cluster {
     restart,
     syncDisks,
     tearWrite,
-    ...crashTraps(parts, injector, inject),
+    ...traps,
+    activities: activitiesOf({ line: parts.lines, ...(can.has('crash-point') && { file: files }) }),
     ...(membership === undefined
       ? {}
       : { administration: createAdministration({ membership, nodes: ids, variant, sleep, inspect, ask, closed }) }),

@@ -99,12 +99,17 @@ function faultsOn(image: string): Trials {
   };
 }
 
-/** Listens, reads the clock and has data. A torn write needs a node that keeps writing, and a read-only disk one that does not. */
+/**
+ * Listens, reads the clock and has data. A torn write needs a node that keeps writing, a read-only disk one that does not, and a stall
+ * a connection.
+ */
 const program = `
 const write = () => fs.appendFileSync('/data/log', 'x'.repeat(1000), { flush: true });
 write();
 setInterval(os.hostname() === 'writer' ? write : Date.now, 50);
 net.createServer((socket) => socket.on('error', () => {}).resume()).listen(7000);
+const connect = () => net.connect(7000, 'idle').once('error', () => setTimeout(connect, 50));
+if (os.hostname() === 'writer') connect();
 process.on('SIGTERM', () => process.exit());
 `;
 

@@ -260,6 +260,6 @@ test('a control command applies until it is undone', async () => {
 test('unsupported faults are listed with a reason', () => {
   const { can, cannot } = world.cluster;
   expect([...cannot.keys()]).toEqual(['corruption', 'redelivery', 'segment-reset', 'upgrade', 'membership']);
-  expect(can.size).toBe(28);
+  expect(can.size).toBe(29);
   for (const reason of cannot.values()) expect(reason).not.toBe('');
 });

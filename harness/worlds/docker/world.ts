@@ -11,7 +11,7 @@ import { Agent } from 'node:http';
 import { closedAddress } from '../../core/model/stack/closed-address.ts';
 import { withPlainStatus } from '../../core/model/stack/plain-status.ts';
 import type { RunningStack } from '../../core/model/target.ts';
-import { assembledNote, type NodeId } from '../../core/model/types.ts';
+import { assembledNote, type Evidence, type NodeId } from '../../core/model/types.ts';
 import type { World, WorldOptions } from '../../core/model/world.ts';
 import { defined } from '../../core/util/defined.ts';
 import { HarnessError } from '../../core/util/errors.ts';
@@ -31,6 +31,7 @@ import {
 import { owner } from './engine/owner.ts';
 import { removeAll } from './engine/sweep.ts';
 import { ports } from './entry/settings.ts';
+import type { ClusterParts } from './faults/injector.ts';
 import { createMalfunctions } from './faults/malfunctions.ts';
 import { prepare } from './images/preparation.ts';
 import type { ContainerNode } from './nodes/container-node.ts';
@@ -148,8 +149,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
         agent = link;
       },
     });
-    const { nodes, mainPort } = started;
-    const byId = new Map(nodes.map((node) => [node.id, node]));
+    const { nodes } = started;
     containers = [...nodes, ...started.helpers];
     const connect = connectionsTo(options, started, clock, http, { run, engine, labels, outside });
     const connection: World['connection'] = (process, node) =>
@@ -164,6 +164,8 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     phases.end('fault agent');
     options.onTimed?.('started', phases);
     recordStart(options, started);
+    // Steps aim their faults at moments, so they cannot wait for probes.
+    const laterProbes: Promise<Evidence>[] | undefined = options.laterNemeses && [];
     const cluster = createCluster({
       target: withPlainStatus(target, {}),
       variant,
@@ -176,13 +178,11 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
       closed: clock.isOver,
       agent: malfunctions.watching(started.agent),
       malfunctions,
-      abilities: started.abilities,
+      lines: logs.lines,
+      laterProbes,
       isBehind: prepared.isBehind,
-      nodes: byId,
-      helpers: started.helpers,
       resources: prepared.resources,
-      portOf: mainPort,
-      folderOf: (id) => byId.get(id)?.setting.dataFolder ?? '',
+      ...containerParts(started),
     });
     const withCalls = { ...cluster, ...defined({ calls: calls?.callsOf(cluster) }) };
     return {
@@ -200,7 +200,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
         if (error !== undefined) throw error;
         if (clock.isOver()) return;
         outside?.stubs.finish();
-        await Promise.all([logs.flushNotes(nodes, http), calls?.finish()]);
+        await Promise.all([logs.flushNotes(nodes, http), calls?.finish(), ...(laterProbes ?? [])]);
       },
       close,
     };
@@ -208,6 +208,22 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     await close().catch(() => {});
     throw outside?.failure() ?? outside?.distrust() ?? startupError(target.name, error);
   }
+}
+
+function containerParts({
+  nodes,
+  helpers,
+  abilities,
+  mainPort,
+}: Started): Pick<ClusterParts, 'nodes' | 'helpers' | 'abilities' | 'portOf' | 'folderOf'> {
+  const byId = new Map(nodes.map((node) => [node.id, node]));
+  return {
+    nodes: byId,
+    helpers,
+    abilities,
+    portOf: mainPort,
+    folderOf: (id) => byId.get(id)?.setting.dataFolder ?? '',
+  };
 }
 
 function recordStart({ recorder }: WorldOptions, { nodes, proof }: Started): void {

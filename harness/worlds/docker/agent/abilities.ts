@@ -46,7 +46,7 @@ export async function probeAbilities(): Promise<Abilities> {
     ),
     'crash-point': describedAs(syncs, 'ptrace holds the node at a file operation for a kill or a power cut'),
     redelivery: { reason: impossible.redelivery },
-    stall: { reason: 'simulator only' },
+    stall: describedAs(queue, `${queueDaemon} holds the packets of the open TCP connections`),
     'segment-reset': { reason: impossible['segment-reset'] },
     files: { means: 'prlimit on each process of the container' },
   };

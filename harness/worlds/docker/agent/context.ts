@@ -1,9 +1,10 @@
 /**
- * The state that the agent's fault modules share: the nodes and the active leases. Process ids are looked up for every
+ * The state that the agent's fault modules share: the nodes and the active leases. Process ids are checked for every
  * action, because they change when a container restarts.
  */
 import type { NodeId } from '../../../core/model/types.ts';
 import type { Journal } from './journal.ts';
+import { startTimeOf } from './processes.ts';
 import type { Lease, NodeLocation } from './protocol.ts';
 import type { EngineCall } from './removal.ts';
 
@@ -41,7 +42,18 @@ export function createAgentContext(run: string, call: EngineCall, journal: Journ
     if (place === undefined) throw new Error(`there is no node ${node}`);
     return place;
   };
-  const pidOf = async (node: NodeId): Promise<number | undefined> => mainProcess(call, locationOf(node).container);
+  /** By container. The engine is slow to answer, above all while it starts or stops a container. */
+  const known = new Map<string, { readonly pid: number; readonly startTime: string }>();
+  const pidOf = async (node: NodeId): Promise<number | undefined> => {
+    const { container } = locationOf(node);
+    const last = known.get(container);
+    if (last !== undefined && startTimeOf(last.pid) === last.startTime) return last.pid;
+    const pid = await mainProcess(call, container);
+    if (pid === undefined) return undefined;
+    const startTime = startTimeOf(pid);
+    if (startTime !== undefined) known.set(container, { pid, startTime });
+    return pid;
+  };
   return {
     run,
     call,

@@ -31,6 +31,7 @@ export interface Faults extends PowerFaults {
   watch(helpers: Readonly<Record<NodeId, NodeLocation>>): Promise<void>;
   links: Traffic['links'];
   releasePackets: Traffic['release'];
+  probe: Traffic['probe'];
   pidOf: AgentContext['pidOf'];
   locationOf: AgentContext['locationOf'];
   inject(lease: number, fault: Fault): Promise<Evidence>;
@@ -62,6 +63,7 @@ export function createFaults({ run, call, journal }: { run: string; call: Engine
       case 'cut':
       case 'hold':
       case 'disturb':
+      case 'stall':
         return traffic.inject(lease);
       case 'pause':
         return processes.pause(lease.nodes);
@@ -80,6 +82,7 @@ export function createFaults({ run, call, journal }: { run: string; call: Engine
       case 'cut':
       case 'hold':
       case 'disturb':
+      case 'stall':
         return traffic.heal(lease);
       case 'pause':
         return processes.resume(lease.nodes);
@@ -116,6 +119,7 @@ export function createFaults({ run, call, journal }: { run: string; call: Engine
     },
     links: traffic.links,
     releasePackets: traffic.release,
+    probe: traffic.probe,
     pidOf,
     locationOf: context.locationOf,
     laneOf: (request) => laneOf(request, journal),
@@ -169,13 +173,14 @@ export function createFaults({ run, call, journal }: { run: string; call: Engine
 
 function laneOf(request: AgentRequest, journal: Journal): LaneName {
   const forKind = (kind: Lease['kind'] | undefined): LaneName =>
-    kind === 'cut' || kind === 'hold' || kind === 'disturb' ? 'packets' : 'machines';
+    kind === 'cut' || kind === 'hold' || kind === 'disturb' || kind === 'stall' ? 'packets' : 'machines';
   switch (request.do) {
     case 'restarted':
     case 'adopt':
     case 'watch':
     case 'finish':
       return 'both';
+    case 'probe':
     case 'links':
     case 'store':
     case 'capture':
@@ -201,6 +206,22 @@ function laneOf(request: AgentRequest, journal: Journal): LaneName {
       return forKind(journal.active().get(request.lease)?.kind);
     default:
       return 'machines';
+  }
+}
+
+/** Names all that a request touches, so that faults which are asked for together begin together. Undefined if it must run alone. */
+export function subjectOf(request: AgentRequest, lane: LaneName): string | undefined {
+  switch (request.do) {
+    case 'kill':
+    case 'power-cut':
+    case 'sync-disk':
+      return request.node;
+    case 'inject':
+    case 'heal':
+      // `traffic.ts` applies all network leases at once.
+      return lane === 'packets' ? String(request.lease) : undefined;
+    default:
+      return undefined;
   }
 }
 

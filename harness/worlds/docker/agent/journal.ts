@@ -22,7 +22,8 @@ export function openJournal(file: string): Journal {
   process.once('exit', () => closeSync(handle));
   const write = (line: Line): void => {
     writeSync(handle, `${JSON.stringify(line)}\n`);
-    fsyncSync(handle);
+    // Only a disk outlasts a crash of the host, and a sync would delay every fault.
+    if ('lease' in line && line.lease.kind === 'disk') fsyncSync(handle);
   };
   return {
     active: () => active,

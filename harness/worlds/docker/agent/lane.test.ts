@@ -22,3 +22,16 @@ test('tasks do not overlap, urgent tasks go first, and a failure affects only it
   await lane.add(work('later'));
   expect(events.at(-1)).toBe('later ends');
 });
+
+test('only tasks with different subjects overlap', async () => {
+  const lane = createLane();
+  const running = new Set<number>();
+  const seen: number[][] = [];
+  const work = (number: number) => async (): Promise<void> => {
+    seen.push([...running.add(number)]);
+    await sleep(1);
+    running.delete(number);
+  };
+  await Promise.all(['n1', 'n2', undefined, 'n1', 'n1'].map((subject, at) => lane.add(work(at), false, subject)));
+  expect(seen).toEqual([[0], [0, 1], [2], [3], [4]]);
+});

@@ -31,6 +31,18 @@ export function stateOf(pid: number): string | undefined {
   }
 }
 
+/** When the process started, which tells it from a later one with its ID. Undefined if it is gone. */
+export function startTimeOf(pid: number): string | undefined {
+  try {
+    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
+    // After the name, which may contain anything, come the fields from 3 (the state) on. The start time is field 22.
+    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+    return isGone(fields[0]) ? undefined : fields[22 - 3];
+  } catch {
+    return undefined;
+  }
+}
+
 export const parseState = (status: string): string | undefined => /^State:\s*(\S)/m.exec(status)?.[1];
 
 /** Sends a signal, unless the process has already exited. */

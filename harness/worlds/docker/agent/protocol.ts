@@ -14,7 +14,7 @@ import type {
   Disturbance,
   LinkTraffic,
 } from '../../../core/faults/cluster.ts';
-import type { ReachedSite, SiteReport } from '../../../core/faults/crash-sites.ts';
+import type { CrashSite, ReachedSite, SiteReport } from '../../../core/faults/crash-sites.ts';
 import type { FileChange, FolderScan } from '../../../core/model/stack/own-container.ts';
 import type { Call, Evidence, Nanos, NodeId } from '../../../core/model/types.ts';
 import type { OpenPort } from '../../common/start-up/model.ts';
@@ -46,6 +46,7 @@ export type Fault =
       readonly peers: readonly NodeId[];
       readonly disturbance: Disturbance;
     }
+  | { readonly kind: 'stall'; readonly nodes: readonly NodeId[] }
   | { readonly kind: 'pause'; readonly nodes: readonly NodeId[] }
   /** `watched`: the node cannot be asked for its time, so the agent traces whether it reads the skewed clock. */
   | { readonly kind: 'clock'; readonly node: NodeId; readonly offset: Nanos; readonly watched: boolean }
@@ -58,6 +59,9 @@ export type Fault =
     }
   /** Limits each process to `count` file descriptors. */
   | { readonly kind: 'files'; readonly nodes: readonly NodeId[]; readonly count: number };
+
+/** `inject` and `heal` only change the rules for these. Their evidence comes from `probe`. */
+export type ProbedFault = Extract<Fault, { kind: 'cut' | 'hold' | 'disturb' }>;
 
 /** A fault as recorded in the journal, from before it is injected until it is healed. */
 export type Lease =
@@ -77,6 +81,8 @@ export interface TrapRequest {
 export interface FileTrapRequest {
   readonly trap: number;
   readonly folders: Readonly<Record<NodeId, string>>;
+  /** Send the event `fileCall` for each call that has a site. */
+  readonly reportsCalls?: true;
   /** Without one, the trap only counts the calls at each site. */
   readonly point?: Omit<CrashPoint, 'by' | 'file' | 'hold'> & {
     readonly file?: Pick<RegExp, 'source' | 'flags'>;
@@ -189,6 +195,8 @@ export type AgentRequest =
   | { readonly do: 'inject'; readonly lease: number; readonly fault: Fault }
   /** Heals the fault of a lease. Returns evidence. */
   | { readonly do: 'heal'; readonly lease: number }
+  /** Sends packets between the nodes after an injection or a heal. Returns evidence. */
+  | { readonly do: 'probe'; readonly fault: ProbedFault; readonly isHealed: boolean }
   /** Sends SIGKILL to every process in the node's container and waits for them to exit. */
   | { readonly do: 'kill'; readonly node: NodeId }
   /** Kills the node and empties the folder. */
@@ -247,6 +255,7 @@ export interface AgentEvent {
   readonly sprung?: { readonly trap: number; readonly call: Call };
   /** A trap has counted a file operation. `held` describes it if it is the crash point. */
   readonly fileTrap?: { readonly trap: number; readonly count: number; readonly held?: HeldCall };
+  readonly fileCall?: { readonly trap: number; readonly node: NodeId; readonly site: CrashSite };
   /** Why no more calls will be reported. */
   readonly captureEnded?: string;
   readonly relayed?: Relayed;

@@ -1,5 +1,6 @@
 /** Crashes nodes at a file operation: the agent's tracer holds them there, and an ordinary kill or power cut follows. */
 import { posix } from 'node:path';
+import type { ActivitySource, NodeActivity } from '../../../core/faults/activity.ts';
 import type { Cluster } from '../../../core/faults/cluster.ts';
 import type { NodeId } from '../../../core/model/types.ts';
 import { assert } from '../../../core/util/errors.ts';
@@ -8,20 +9,39 @@ import { hasData } from './data-faults.ts';
 import { type ClusterParts, type Injector, join } from './injector.ts';
 
 export function crashTraps(
-  { agent, folderOf, malfunctions, acted }: ClusterParts,
+  { agent, nodes: allNodes, folderOf, malfunctions, acted }: ClusterParts,
   injector: Injector,
   inject: Cluster['inject'],
-): Required<Pick<Cluster, 'trap' | 'watchSites'>> {
+): Required<Pick<Cluster, 'trap' | 'watchSites'>> & { readonly files: ActivitySource } {
   const listeners = new Map<number, (event: NonNullable<AgentEvent['fileTrap']>) => void>();
+  const watches = new Map<number, (activity: NodeActivity) => void>();
   let traps = 0;
-  agent.onEvent(({ fileTrap }) => {
+  agent.onEvent(({ fileTrap, fileCall }) => {
     if (fileTrap !== undefined) listeners.get(fileTrap.trap)?.(fileTrap);
+    if (fileCall === undefined) return;
+    const { trap, node, site } = fileCall;
+    watches.get(trap)?.({ kind: 'file', node, call: site.call, site: site.name });
   });
   const foldersOf = (nodes: readonly NodeId[]): Record<NodeId, string> =>
     Object.fromEntries(nodes.map((node) => [node, posix.resolve(folderOf(node))]));
   const hasSites = (node: NodeId): boolean => injector.nodeOf(node).setting.dataFolder !== undefined;
+  const ask: typeof agent.ask = (request) => malfunctions.attempt(agent.ask(request)).finally(acted);
 
   return {
+    async files(report) {
+      const trap = ++traps;
+      watches.set(trap, report);
+      await ask({
+        do: 'trap-file',
+        trap,
+        folders: foldersOf([...allNodes.keys()].filter(hasSites)),
+        reportsCalls: true,
+      });
+      return () => {
+        watches.delete(trap);
+        agent.tell({ do: 'disarm-file', trap });
+      };
+    },
     async trap(nodes, { by, file, hold, ...rest }) {
       const trap = ++traps;
       let counted = 0;
@@ -64,7 +84,6 @@ export function crashTraps(
     },
     async watchSites(nodes) {
       const trap = ++traps;
-      const ask: typeof agent.ask = (request) => malfunctions.attempt(agent.ask(request)).finally(acted);
       await ask({ do: 'trap-file', trap, folders: foldersOf(nodes.filter(hasSites)) });
       return {
         async report() {

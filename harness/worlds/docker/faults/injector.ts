@@ -1,6 +1,7 @@
 /** Helpers shared by all container faults: node lookup, agent leases and idempotent heals. */
 
 import type { Agent } from 'node:http';
+import type { ActivitySource } from '../../../core/faults/activity.ts';
 import type { ActiveFault } from '../../../core/faults/cluster.ts';
 import { allOf } from '../../../core/faults/evidence.ts';
 import type { Recorder } from '../../../core/history/history.ts';
@@ -23,6 +24,9 @@ export interface ClusterParts {
   readonly helpers: readonly ContainerNode[];
   readonly agent: AgentLink;
   readonly malfunctions: Malfunctions;
+  readonly lines: ActivitySource;
+  /** If set, a network fault or its heal counts as soon as its rules are in place. The run must wait for these probes at its end. */
+  readonly laterProbes: Promise<Evidence>[] | undefined;
   readonly abilities: Abilities;
   readonly resources: EngineResources;
   /** The node's data folder. `onNodesWithData` keeps faults that need one away from nodes without one. */

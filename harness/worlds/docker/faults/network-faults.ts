@@ -1,20 +1,24 @@
 /** Network faults between containers. The fault agent injects all of them. */
-import type { Grudge } from '../../../core/faults/cluster.ts';
+import type { ActiveFault, Grudge } from '../../../core/faults/cluster.ts';
 import type { Disturbance, FaultOf, FaultTable } from '../../../core/faults/faults.ts';
 import type { Evidence, NodeId } from '../../../core/model/types.ts';
-import type { Drop } from '../agent/protocol.ts';
+import type { Drop, ProbedFault } from '../agent/protocol.ts';
 import type { ClusterParts, Injector } from './injector.ts';
+import { injectAndProbe } from './probed-faults.ts';
 
-type NetworkFault = 'cut' | 'hold' | 'reset' | Disturbance['kind'];
+type NetworkFault = 'cut' | 'hold' | 'stall' | 'reset' | Disturbance['kind'];
 
 /** @param active counts the active cuts, during which nodes must be started one at a time */
 export function networkFaults(
-  { agent, nodes: allNodes }: Pick<ClusterParts, 'agent' | 'nodes'>,
-  { activeFault, lease, leased }: Injector,
+  parts: ClusterParts,
+  injector: Injector,
   active: { cuts: number },
 ): Pick<FaultTable, NetworkFault> {
+  const { agent, nodes: allNodes } = parts;
+  const { activeFault, leased } = injector;
+  const probed = (fault: ProbedFault): Promise<ActiveFault> => injectAndProbe(parts, injector, fault);
   const disturb = ({ nodes, peers = [...allNodes.keys()], ...disturbance }: FaultOf<Disturbance['kind']>) =>
-    leased({ kind: 'disturb', nodes: unique(nodes), peers: unique(peers), disturbance });
+    probed({ kind: 'disturb', nodes: unique(nodes), peers: unique(peers), disturbance });
   return {
     slow: disturb,
     loss: disturb,
@@ -24,7 +28,7 @@ export function networkFaults(
     async cut({ grudge }) {
       if (dropsOf(grudge).length === 0) return activeFault(noLink, async () => noLink);
       active.cuts++;
-      const { evidence, heal } = await lease({ kind: 'cut', drops: dropsOf(grudge) });
+      const { evidence, heal } = await probed({ kind: 'cut', drops: dropsOf(grudge) });
       return activeFault(evidence, () =>
         heal().finally(() => {
           active.cuts--;
@@ -34,14 +38,15 @@ export function networkFaults(
     async hold({ grudge, isAtReceiver }) {
       const drops = dropsOf(grudge);
       if (drops.length === 0) return activeFault(noLink, async () => noLink);
-      if (!isAtReceiver) return leased({ kind: 'hold', drops });
+      if (!isAtReceiver) return probed({ kind: 'hold', drops });
       return {
-        ...(await leased({ kind: 'hold', drops, isAtReceiver })),
+        ...(await probed({ kind: 'hold', drops, isAtReceiver })),
         async release(from, to, span) {
           await agent.ask({ do: 'release-packets', from, to, span });
         },
       };
     },
+    stall: ({ nodes }) => leased({ kind: 'stall', nodes: unique(nodes) }),
     async reset({ nodes, peers }) {
       const evidence = await agent.prove({ do: 'reset', nodes: unique(nodes), peers });
       return activeFault(evidence, async () => ({

@@ -2,6 +2,7 @@
 
 import type { Agent } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
+import { type ActivitySource, type NodeActivity, subscribe } from '../../../core/faults/activity.ts';
 import type { Connection } from '../../../core/model/target.ts';
 import { isSystem } from '../../../core/model/target-kinds.ts';
 import type { Json, NodeId } from '../../../core/model/types.ts';
@@ -23,6 +24,7 @@ import { requestNode } from './http.ts';
 
 export interface LogCollector {
   readonly listener: NodeListener;
+  readonly lines: ActivitySource;
   /** An error if a helper has exited, after which the run cannot be checked. */
   failure(): HarnessError | undefined;
   /** Waits briefly until all notes that built-in nodes have written so far have been recorded. */
@@ -58,12 +60,14 @@ export function createLogCollector(
   const mask = !isSystem(target) ? String : secrets.mask;
   /** The number of notes received from each node. */
   const noteCounts = new Map<NodeId, number>();
+  const watches = new Set<(activity: NodeActivity) => void>();
   let failure: HarnessError | undefined;
   const listener: NodeListener = {
     secrets,
     output(node, text) {
       logs.get(node)?.write(text);
       trace.output(node, text);
+      if (!(node in helpers)) for (const report of watches) report({ kind: 'line', node, text });
     },
     line(node, text) {
       if (isSystem(target) || clock.isOver()) return;
@@ -89,6 +93,7 @@ export function createLogCollector(
   };
   return {
     listener,
+    lines: (report) => subscribe(watches, report),
     failure: () => failure,
     async flushNotes(nodes, http) {
       if (isSystem(target)) return;

@@ -81,7 +81,9 @@ export async function startCapture(
   };
   const updateQueues = (): Promise<unknown> =>
     Promise.all([...attached.keys()].map((node) => tap.intercept(nodes.indexOf(node), traps.isWatching(node))));
-  const inOrder = (work: () => Promise<unknown>): Promise<void> => lane.add(() => work().then(updateQueues));
+  const inOrder = async (work: () => Promise<unknown>): Promise<void> => {
+    await lane.add(() => work().then(updateQueues));
+  };
 
   return {
     async flush() {

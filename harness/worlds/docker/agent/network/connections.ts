@@ -48,11 +48,33 @@ export function callersIn(table: string): string[] {
     .slice(1)
     .map((line) => line.trim().split(/\s+/))
     .flatMap(([, local = '', remote = '', state]) => {
-      if (state === '0A' || !ports.has(Number.parseInt(local.slice(-4), 16))) return [];
-      // In `tcp6`, the last word of a mapped address is the IPv4 address.
-      return [Buffer.from(remote.slice(-13, -5), 'hex').reverse().join('.')];
+      if (state === '0A' || !ports.has(portIn(local))) return [];
+      return [addressIn(remote)];
     });
 }
+
+export interface TcpConnection {
+  readonly port: number;
+  readonly peerAddress: string;
+  readonly peerPort: number;
+}
+
+/** The node's established connections. */
+export const findConnections = (pid: number): TcpConnection[] =>
+  ['tcp', 'tcp6']
+    .flatMap((table) => readTable(`/proc/${pid}/net/${table}`).split('\n'))
+    .map((line) => line.trim().split(/\s+/))
+    .filter(([, , , state]) => state === '01')
+    .map(([, local = '', remote = '']) => ({
+      port: portIn(local),
+      peerAddress: addressIn(remote),
+      peerPort: portIn(remote),
+    }));
+
+const portIn = (place: string): number => Number.parseInt(place.slice(-4), 16);
+
+/** In `tcp6`, the last word of a mapped address is the IPv4 address. */
+const addressIn = (place: string): string => Buffer.from(place.slice(-13, -5), 'hex').reverse().join('.');
 
 /** A host without IPv6 has no `tcp6` table. */
 function readTable(path: string): string {

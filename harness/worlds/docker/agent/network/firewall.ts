@@ -14,6 +14,7 @@
 import type { NodeId } from '../../../../core/model/types.ts';
 import type { Drop, NodeLocation } from '../protocol.ts';
 import { queueNumber } from './queue.ts';
+import type { StalledConnection } from './stalls.ts';
 
 /** The chain names include the run id to avoid collisions. */
 const chains = (run: string): { readonly into: string; readonly out: string; readonly twice: string } => ({
@@ -44,7 +45,7 @@ export interface PeerRules {
 const untouched: PeerRules = { loss: 0, queued: false, twice: undefined };
 /** Marks both copies of a duplicated packet, so that the copy is not duplicated again. */
 const mark = '0x5050';
-const toQueue = `-j NFQUEUE --queue-num ${queueNumber} --queue-bypass`;
+const toQueue = (number: number): string => `-j NFQUEUE --queue-num ${number} --queue-bypass`;
 
 /**
  * The input for `iptables-restore --noflush` that atomically gives `node` exactly these rules. Declaring a chain
@@ -56,6 +57,7 @@ export function rulesFor(
   nodes: Readonly<Record<NodeId, NodeLocation>>,
   run: string,
   rulesOf: (peer: NodeId) => PeerRules = () => untouched,
+  stalled: readonly StalledConnection[] = [],
 ): string {
   const { into, out, twice: doubled } = chains(run);
   const address = (id: NodeId): string => {
@@ -69,10 +71,13 @@ export function rulesFor(
     if (to === node) lines.push(`-A ${into} -s ${address(from)} -j DROP`);
     if (from === node) lines.push(`-A ${out} -d ${address(to)} ! -p udp -j DROP`);
   }
+  for (const { peerAddress, peerPort, port, queue } of stalled) {
+    lines.push(`-A ${into} -s ${peerAddress} -p tcp --sport ${peerPort} --dport ${port} ${toQueue(queue)}`);
+  }
   for (const { id, loss, queued, queuedIncoming } of others) {
     if (loss > 0) lines.push(`-A ${into} -s ${address(id)} ${chance(loss)} -j DROP`);
-    if (queued) lines.push(`-A ${out} -d ${address(id)} ${toQueue}`);
-    if (queuedIncoming) lines.push(`-A ${into} -s ${address(id)} ${toQueue}`);
+    if (queued) lines.push(`-A ${out} -d ${address(id)} ${toQueue(queueNumber)}`);
+    if (queuedIncoming) lines.push(`-A ${into} -s ${address(id)} ${toQueue(queueNumber)}`);
   }
   if (others.some(({ twice }) => twice !== undefined)) {
     lines.push('COMMIT', '*mangle', `:${doubled} - [0:0]`);

@@ -38,6 +38,7 @@ export interface ProbeOptions {
   readonly bytes: number;
   readonly graceMs: number;
   readonly limitMs: number;
+  readonly cancelSignal: AbortSignal;
 }
 
 /**
@@ -47,12 +48,12 @@ export interface ProbeOptions {
 export async function probe(
   nodes: readonly { readonly id: NodeId; readonly pid: number; readonly address: string }[],
   expected: (from: NodeId, to: NodeId) => 0 | 1 | 2,
-  { copies = 3, bytes = 64, graceMs = 25, limitMs = 1000 }: Partial<ProbeOptions> = {},
+  { copies = 3, bytes = 64, graceMs = 25, limitMs = 1000, ...cancellation }: Partial<ProbeOptions> = {},
 ): Promise<Link[]> {
   const input = [`${setns[process.arch]} ${probePort} ${graceMs} ${limitMs} ${copies} ${bytes}`];
   for (const { pid, address } of nodes) input.push(`${pid} ${address}`);
   for (const { id: from } of nodes) input.push(nodes.map(({ id: to }) => expected(from, to)).join(' '));
-  const { stdout } = await execa('perl', perlProgram('probe'), { input: input.join('\n') });
+  const { stdout } = await execa('perl', perlProgram('probe'), { input: input.join('\n'), ...cancellation });
   const links: Link[] = [];
   for (const line of stdout.split('\n').filter(Boolean)) {
     const [from = 0, to = 0, datagrams = 0, twice = 0, late = 0, spanMs = 0, connected = 0, latencyMs = -1] = line

@@ -43,9 +43,13 @@ export interface QueueDaemon {
 }
 
 /** Resolves when the daemon accepts packets. Install the rule only after that. */
-export async function startQueue(namespace: readonly string[], policy: QueuePolicy): Promise<QueueDaemon> {
+export async function startQueue(
+  namespace: readonly string[],
+  policy: QueuePolicy,
+  number = queueNumber,
+): Promise<QueueDaemon> {
   const [program = 'nsenter', ...args] = namespace;
-  const daemon = execa(program, [...args, 'perl', ...perlProgram('queue'), String(queueNumber)], {
+  const daemon = execa(program, [...args, 'perl', ...perlProgram('queue'), String(number)], {
     stdin: 'pipe',
     stdout: 'pipe',
     reject: false,

@@ -31,6 +31,7 @@ export function createTrafficChecks(
   context: AgentContext,
   totals: TrafficTotals,
   hasRules: (node: NodeId, pid: number) => boolean,
+  cancelSignal: AbortSignal,
 ): TrafficChecks {
   const { running } = context;
 
@@ -48,6 +49,7 @@ export function createTrafficChecks(
       const result = await probeNodes(nodes, options);
       if (retries === 0 || nodes.every(({ pid }) => !isGone(stateOf(pid)))) return result;
     } catch (error) {
+      cancelSignal.throwIfAborted();
       const died = await Promise.all(nodes.map(({ pid }) => isDying(pid)));
       if (retries === 0 || !died.includes(true)) throw error;
     }
@@ -55,6 +57,7 @@ export function createTrafficChecks(
   };
 
   const probeNodes = async (nodes: readonly RunningNode[], options: Partial<ProbeOptions>): Promise<ProbeResult> => {
+    cancelSignal.throwIfAborted();
     const closed = new Set([...totals.drops(), ...totals.holds()].map((drop) => drop.join(' ')));
     const isClosed = (from: NodeId, to: NodeId): boolean => closed.has(`${from} ${to}`);
     const isLossy = (from: NodeId, to: NodeId): boolean => {
@@ -75,7 +78,7 @@ export function createTrafficChecks(
     const links = await probe(
       nodes,
       (from, to) => (isClosed(from, to) || isLossy(from, to) ? 0 : isClosed(to, from) || isLossy(to, from) ? 1 : 2),
-      { graceMs: grace, limitMs: 1500 + 2 * latest + grace, ...options },
+      { graceMs: grace, limitMs: 1500 + 2 * latest + grace, cancelSignal, ...options },
     );
     return { links, running: nodes.map(({ id }) => id), isClosed, isLossy };
   };

@@ -26,7 +26,7 @@ export interface TrafficTotals {
   queueOf(node: NodeId): QueuePolicy | undefined;
 }
 
-const undelayed = { mean: 0, jitter: 0, share: 0, by: 0, rate: 0 };
+export const undelayed = { mean: 0, jitter: 0, share: 0, by: 0, rate: 0 };
 
 export function createTrafficTotals({
   leases,

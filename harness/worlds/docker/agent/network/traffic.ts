@@ -1,161 +1,83 @@
-/**
- * Network faults between nodes. The active leases are combined per node, applied in its network namespace as rules and
- * a queue daemon, and verified with probe packets.
- */
-import { execa } from 'execa';
-import type { Evidence, Nanos, NodeId } from '../../../../core/model/types.ts';
-import type { AgentContext, RunningNode } from '../context.ts';
-import { isGone, stateOf, unlessGone } from '../processes.ts';
-import type { Lease } from '../protocol.ts';
-import { type Counters, createCounters } from './counters.ts';
-import { hookChains, hookDuplication, rulesFor } from './firewall.ts';
-import { type QueueDaemon, startQueue } from './queue.ts';
-import { createTrafficChecks } from './traffic-checks.ts';
+/** Network faults between nodes. Changes are applied one at a time, and never wait for a probe: they cancel it, and it starts again. */
+import type { Evidence, NodeId } from '../../../../core/model/types.ts';
+import type { AgentContext } from '../context.ts';
+import { createLane } from '../lane.ts';
+import type { ProbedFault } from '../protocol.ts';
+import { createNodeRules, type NodeRules } from './node-rules.ts';
+import { createStalls, type StallFault } from './stalls.ts';
+import { createTrafficChecks, type TrafficChecks } from './traffic-checks.ts';
 import { createTrafficTotals } from './traffic-totals.ts';
 
-export interface Traffic {
-  adopt(): Promise<void>;
-  /** Starts counting packets. Call it once the helpers are known. */
-  watch(): Promise<void>;
-  links: Counters['read'];
+export interface Traffic extends Omit<NodeRules, 'apply' | 'hasRules'> {
+  /** Call as soon as the lease has begun. */
   inject(fault: NetworkFault): Promise<Evidence>;
-  /** See `ActiveFault.release`. */
-  release(from: NodeId, to: NodeId, span: Nanos): Promise<void>;
-  /** Call after the lease has ended. */
+  /** Call as soon as the lease has ended. */
   heal(fault: NetworkFault): Promise<Evidence>;
-  /** Applies the active faults in the node's new namespace. */
-  restarted(node: RunningNode): Promise<void>;
+  probe(fault: ProbedFault, isHealed: boolean): Promise<Evidence>;
 }
 
-export type NetworkFault = Extract<Lease, { kind: 'cut' | 'hold' | 'disturb' }>;
+type NetworkFault = ProbedFault | StallFault;
 
 export function createTraffic(context: AgentContext): Traffic {
-  const { run, running } = context;
   const totals = createTrafficTotals(context);
-  const daemons = new Map<NodeId, { readonly pid: number; readonly daemon: QueueDaemon }>();
-  /** The process of each node for which rules are installed. */
-  const installedFor = new Map<NodeId, number>();
-  /** Nodes whose current namespace has the duplication chain. */
-  const doubled = new Set<NodeId>();
-  const checks = createTrafficChecks(context, totals, (node, pid) => installedFor.get(node) === pid);
-  const counters = createCounters(context);
-  let isWatching = false;
+  const stalls = createStalls(context);
+  const { apply, hasRules, ...rules } = createNodeRules(context, totals, stalls);
+  const changes = createLane();
+  const probes = createLane();
+  let nextChange = new AbortController();
 
-  /** Starts, updates or stops the node's daemon. Returns the number of held packets that this released. */
-  const applyQueue = async (id: NodeId, node: RunningNode | undefined): Promise<number> => {
-    const policy = totals.queueOf(id);
-    const known = daemons.get(id);
-    if (known !== undefined && policy !== undefined && node?.pid === known.pid) {
+  function change(work: () => Promise<Evidence>): Promise<Evidence> {
+    nextChange.abort();
+    nextChange = new AbortController();
+    return changes.add(work);
+  }
+
+  async function probeUndisturbed(fault: ProbedFault, isHealed: boolean): Promise<Evidence> {
+    for (;;) {
+      const { signal } = nextChange;
+      await changes.add(async () => {});
       try {
-        return await known.daemon.handle(policy);
-      } catch {
-        // The daemon has died, so start a new one.
+        const evidence = await verify(createTrafficChecks(context, totals, hasRules, signal), fault, isHealed);
+        if (!signal.aborted) return evidence;
+      } catch (error) {
+        if (!signal.aborted) throw error;
       }
     }
-    daemons.delete(id);
-    const released = (await known?.daemon.stop()) ?? 0;
-    if (policy !== undefined && node !== undefined) {
-      const daemon = await startQueue(['nsenter', ...inNet(node.pid)], policy);
-      daemons.set(id, { pid: node.pid, daemon });
-    }
-    return released;
-  };
-
-  const installRules = async (node: RunningNode): Promise<void> => {
-    const { id, pid } = node;
-    const containers = context.containers();
-    if (installedFor.get(id) !== pid) doubled.delete(id);
-    if (!doubled.has(id) && Object.keys(containers).some((to) => totals.of(id, to).twice > 0)) {
-      await execa('nsenter', [...inNet(pid), 'iptables', '-w', '-t', 'mangle', '-N', `PP-${run}-TWICE`], {
-        reject: false,
-      });
-      await execa('nsenter', [...inNet(pid), 'sh', '-c', hookDuplication(run)], { reject: false });
-      doubled.add(id);
-    }
-    const policy = daemons.has(id) ? (totals.queueOf(id) ?? []) : [];
-    const isQueued = (direction: 'to' | 'from', peer: NodeId): boolean =>
-      policy.some((link) => link.direction === direction && link.address === context.locationOf(peer).address);
-    const input = rulesFor(id, totals.drops(), containers, run, (peer) => ({
-      loss: totals.of(peer, id).loss,
-      queued: isQueued('to', peer),
-      queuedIncoming: isQueued('from', peer),
-      twice: doubled.has(id) ? totals.of(id, peer).twice : undefined,
-    }));
-    const { failed, message } = await execa('nsenter', [...inNet(pid), 'iptables-restore', '-w', '--noflush'], {
-      input,
-      reject: false,
-    });
-    // A node that has just exited needs no rules.
-    if (failed && !isGone(stateOf(pid))) throw new Error(message);
-    // A new namespace must first route its packets through the run's chains.
-    if (installedFor.get(id) !== pid) {
-      await hook(run, pid);
-      if (isWatching) await counters.install(node);
-    }
-    installedFor.set(id, pid);
-  };
-
-  const apply = async (touched: readonly NodeId[]): Promise<number> => {
-    const nodes = await running(touched);
-    const runningNode = (id: NodeId): RunningNode | undefined => nodes.find((node) => node.id === id);
-    const released = await Promise.all(
-      touched.map((id) => unlessGone(runningNode(id)?.pid, () => applyQueue(id, runningNode(id)))),
-    );
-    await Promise.all(nodes.map((node) => unlessGone(node.pid, () => installRules(node))));
-    return released.reduce<number>((sum, number) => sum + (number ?? 0), 0);
-  };
-
-  const touchedBy = (fault: NetworkFault): NodeId[] => {
-    if (fault.kind !== 'disturb') return [...new Set(fault.drops.flat())];
-    return [...(fault.disturbance.kind === 'loss' ? fault.peers : fault.nodes)];
-  };
-  const verify = (fault: NetworkFault): Promise<Evidence> => {
-    if (fault.kind !== 'disturb') return checks.links(touchedBy(fault));
-    return fault.disturbance.kind === 'slow' ? checks.delays(fault) : checks.disturbance(fault);
-  };
+  }
 
   return {
-    async adopt() {
-      const nodes = await running(Object.keys(context.nodes()));
-      await Promise.all(nodes.map(installRules));
-    },
-    async watch() {
-      const all = await running(Object.keys(context.containers()));
-      const withoutRules = all.filter(({ id, pid }) => installedFor.get(id) !== pid);
-      await Promise.all(withoutRules.map((node) => unlessGone(node.pid, () => installRules(node))));
-      await Promise.all(all.map(counters.install));
-      isWatching = true;
-      await counters.read();
-    },
-    links: counters.read,
-    async release(from, to, span) {
-      await daemons.get(to)?.daemon.release(context.locationOf(from).address, span / 1e9);
-    },
-    async inject(fault) {
-      if (fault.kind === 'hold' && fault.isAtReceiver) {
+    ...rules,
+    inject: (fault) =>
+      change(async () => {
+        const evidence = fault.kind === 'stall' ? await stalls.begin(fault) : { took: true, how: 'rules installed' };
+        await apply(touchedBy(fault));
+        return evidence;
+      }),
+    heal: (fault) =>
+      change(async () => {
+        if (fault.kind === 'stall') return stalls.end(fault).finally(() => apply(fault.nodes));
+        const released = await apply(touchedBy(fault));
+        return { took: true, how: fault.kind === 'hold' ? `${released} held packets were released` : 'rules removed' };
+      }),
+    async probe(fault, isHealed) {
+      if (fault.kind === 'hold' && fault.isAtReceiver && !isHealed) {
         // Probes would fill the first slices, and take longer than a node may stay without messages. The heal counts the packets.
-        const receivers = [...new Set(fault.drops.map(([, to]) => to))];
-        await apply(receivers);
-        return { took: true, how: `incoming packets are queued at ${receivers.join(' ')}` };
+        const receivers = new Set(fault.drops.map(([, to]) => to));
+        return { took: true, how: `incoming packets are queued at ${[...receivers].join(' ')}` };
       }
-      await apply(touchedBy(fault));
-      return verify(fault);
-    },
-    async heal(fault) {
-      const released = await apply(touchedBy(fault));
-      if (fault.kind === 'disturb')
-        return fault.disturbance.kind === 'slow' ? checks.delays(fault) : checks.healed(fault);
-      const { took, how } = await checks.links(touchedBy(fault));
-      return { took, how: fault.kind === 'cut' ? how : `${released} held packets were released; ${how}` };
-    },
-    async restarted(node) {
-      await unlessGone(node.pid, () => applyQueue(node.id, node));
-      await unlessGone(node.pid, () => installRules(node));
+      return probes.add(() => probeUndisturbed(fault, isHealed));
     },
   };
 }
 
-const hook = (run: string, pid: number) =>
-  execa('nsenter', [...inNet(pid), 'sh', '-c', hookChains(run)], { reject: false });
+function touchedBy(fault: NetworkFault): readonly NodeId[] {
+  if (fault.kind === 'stall') return fault.nodes;
+  if (fault.kind !== 'disturb') return [...new Set(fault.drops.flat())];
+  return fault.disturbance.kind === 'loss' ? fault.peers : fault.nodes;
+}
 
-const inNet = (pid: number): string[] => ['-t', String(pid), '-n'];
+function verify(checks: TrafficChecks, fault: ProbedFault, isHealed: boolean): Promise<Evidence> {
+  if (fault.kind !== 'disturb') return checks.links(touchedBy(fault));
+  if (fault.disturbance.kind === 'slow') return checks.delays(fault);
+  return isHealed ? checks.healed(fault) : checks.disturbance(fault);
+}

@@ -46,8 +46,10 @@ export function createCrashTraps(lookup: NodeLookup, emit: (event: AgentEvent) =
       async onCall(call, stopped) {
         const described = dataCallOf(call, folder, nameSite);
         if (described === undefined) return;
+        const { site } = described;
         for (const armed of trapsOn(node)) {
-          if (described.site !== undefined) armed.seen.add(described.site);
+          if (site !== undefined) armed.seen.add(site);
+          if (site !== undefined && armed.reportsCalls) emit({ fileCall: { trap: armed.trap, node, site } });
           const isHeld = await count(armed, node, call, described);
           if (!isHeld || !traps.has(armed.trap)) continue;
           await Promise.race([stopped, new Promise<void>((resolve) => armed.releases.push(resolve))]);
