@@ -59,7 +59,9 @@ async function steps(group: Group, given: Given<Promises>): Promise<string> {
 /** Sees each operation succeed. If all is well, that takes one request each, which keeps a shrunk history short. */
 async function tryEachOperation(group: Group, operate: Generation['operate']): Promise<void> {
   const { promises, clientNodes, has, soFar, now } = group;
-  const leader = await group.within(4 * promises.electionTimeout, () => leaderAt(soFar(), now()));
+  // The split-brain check believes a leader only after two samples.
+  await group.within(4 * promises.electionTimeout, () => soFar().observations.filter(({ leads }) => leads).length >= 2);
+  const leader = leaderAt(soFar(), now());
   const key = 'first';
   const succeed = (action: string, inputOf: (attempt: number) => Json, of = key): Promise<Operation> =>
     tryOut(group, (attempt) => ({

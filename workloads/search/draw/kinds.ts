@@ -37,7 +37,7 @@ const slowLinks = ({ between }: Palette): Draft =>
 export const singleFaults: RoundKind = {
   name: 'single faults',
   weight: 4,
-  trials: { weight: 1, rounds: 2 },
+  trials: { weight: 2, rounds: 2 },
   rates: [1],
   hookShare: 0.75,
   endings: ['read'],
@@ -63,7 +63,7 @@ export const singleFaults: RoundKind = {
 const mixedFaults: RoundKind = {
   name: 'mixed faults',
   weight: 5,
-  trials: { weight: 16, rounds: 1 },
+  trials: { weight: 48, rounds: 1 },
   rates: [0, 0, 0, 0.03, 0.1, 0.5],
   hookShare: 0.15,
   endings: ['each-leads', 'each-leads', 'each-leaves'],
@@ -79,7 +79,7 @@ const mixedFaults: RoundKind = {
 const overlappingOutages: RoundKind = {
   name: 'overlapping outages',
   weight: 3,
-  trials: { weight: 4, rounds: 1 },
+  trials: { weight: 8, rounds: 1 },
   rates: [0.1, 0.3, 1],
   hookShare: 0.5,
   endings: ['read', 'each-leads'],
@@ -107,7 +107,7 @@ const overlappingOutages: RoundKind = {
 const delayedMessages: RoundKind = {
   name: 'delayed messages',
   weight: 2,
-  trials: { weight: 2, rounds: 1 },
+  trials: { weight: 4, rounds: 1 },
   rates: [0.3, 1],
   hookShare: 0.25,
   endings: ['read'],
@@ -138,7 +138,7 @@ const crashesAtSites: RoundKind = {
 export const longOutages: RoundKind = {
   name: 'long outages',
   weight: 1,
-  trials: { weight: 1, rounds: 1 },
+  trials: { weight: 2, rounds: 1 },
   rates: [0.3],
   hookShare: 0.5,
   endings: ['each-leads'],
@@ -157,7 +157,7 @@ export const longOutages: RoundKind = {
 const damagedReplicas: RoundKind = {
   name: 'damaged replicas',
   weight: 4,
-  trials: { weight: 8, rounds: 1 },
+  trials: { weight: 24, rounds: 1 },
   rates: [0.3, 1],
   hookShare: 0.5,
   endings: ['each-leads'],

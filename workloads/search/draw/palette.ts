@@ -26,7 +26,7 @@ export interface Palette {
   followUps(): Draft[];
 }
 
-const triggerWeights: Weights<Trigger['on']> = { acknowledgement: 6, leader: 3, time: 2, file: 1, line: 1, message: 1 };
+const triggerWeights: Weights<Trigger['on']> = { acknowledgement: 6, leader: 5, time: 2, file: 1, line: 1, message: 1 };
 const roleWeights: Weights<Role> = { leader: 6, cause: 2, follower: 1, any: 1, 'last-returned': 1 };
 /** These come between the outages. */
 const moveWeights = {

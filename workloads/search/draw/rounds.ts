@@ -9,7 +9,7 @@ import { longOutages, type RoundKind, roundKinds, singleFaults } from './kinds.t
 import { after, drawPalette } from './palette.ts';
 
 /** Short trials shrink, but some bugs need an old cluster. */
-const longTrials = { share: 0.03, rounds: [4, 12] } as const;
+const longTrials = { share: 0.015, rounds: [4, 12] } as const;
 /** With lasting faults, the other kinds have this many rounds each before the first of those. */
 const turnsBeforeLastingFaults = 2;
 const hookIntervalsMs = [100, 300, 1000];
