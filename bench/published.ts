@@ -5,11 +5,14 @@
  * one release. It needs npm, pip, go, cargo, mvn and a JDK, and some proofs need a Redis at `REDIS_URL`. Those in shell need root,
  * strace and mkfs.xfs. A run with an error or without a result is a miss, and makes the exit code 1.
  *
- * `--world sim` runs the Node.js libraries in the simulator. `--settings-only` makes only the required promises and those that
+ * `--search` gives each run of `generated` that much real time. `--world sim` runs the named cases in the simulator, and by default
+ * the Node.js libraries.
+ *
+ * `--settings-only` makes only the required promises and those that
  * state a library's settings. A promise under "would fail" then counts too, if it has the symptom and the fixed release lacks it.
  *
  *   npm run bench -- published [case ...] [--seeds 1,2,3] [--scenario NAME] [--duration 10m] [--budget 1m]
- *     [--release affected|fixed] [--world docker|sim] [--settings-only] [--proof]
+ *     [--search 20m] [--release affected|fixed] [--world docker|sim] [--settings-only] [--proof]
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -29,6 +32,7 @@ const { values, positionals } = parseArgs({
     seeds: { type: 'string', default: '1,2,3' },
     scenario: { type: 'string' },
     duration: { type: 'string' },
+    search: { type: 'string' },
     release: { type: 'string' },
     budget: { type: 'string' },
     world: { type: 'string', default: 'docker' },
@@ -43,7 +47,7 @@ if (![undefined, 'affected', 'fixed'].includes(values.release)) {
 if (!['docker', 'sim'].includes(values.world)) {
   throw new Error(`There is no world \`${values.world}\`. Give docker or sim.`);
 }
-const needsLibrary = values.world === 'sim' || values['settings-only'];
+const needsLibrary = (values.world === 'sim' && positionals.length === 0) || values['settings-only'];
 const all = readCases().filter(({ SIMULATED }) => SIMULATED || !needsLibrary);
 const unknown = positionals.find((wanted) => !all.some(({ name }) => name === wanted));
 if (unknown !== undefined) {
@@ -109,24 +113,7 @@ function runRelease(one: Case, release: Release, seed: string): Result {
     return { failures: [], wouldFail: [], hasError: false };
   const { project } = install(one, release);
   const results = mkdtempSync(join(project, `seed-${seed}-`));
-  const pattern = one.PATTERN === undefined ? [] : [`service/${one.PATTERN}`];
-  const selection = values.scenario === undefined ? pattern : ['--scenario', values.scenario];
-  const length = values.duration === undefined ? [] : ['--duration', values.duration];
-  const budget = values.budget === undefined ? [] : ['--budget', values.budget];
-  const flags = [
-    ...selection,
-    ...length,
-    ...budget,
-    ...(values.world === 'sim' ? ['--world', 'sim', '--seeds', '1'] : []),
-    '--seed',
-    seed,
-    '-j',
-    values.world === 'sim' ? '0' : '1',
-    '--reporter',
-    'list',
-    '--results',
-    results,
-  ];
+  const flags = [...flagsFor(one), '--seed', seed, '--reporter', 'list', '--results', results];
   const { stdout, stderr } = spawnSync(process.execPath, [program, 'run', ...flags], {
     cwd: project,
     env: { ...process.env, SETTINGS_ONLY: String(values['settings-only']) },
@@ -164,6 +151,16 @@ function runRelease(one: Case, release: Release, seed: string): Result {
   const label = `${run}, ${Math.round(milliseconds / 1000)} s`;
   console.log(`  ${label}: ${[...failures, ...wouldFail.map(describeBreach), ...undecided, passed].join(', ')}`);
   return { failures, wouldFail, hasError };
+}
+
+function flagsFor({ PATTERN }: Case): string[] {
+  const given = (['scenario', 'duration', 'budget', 'search'] as const).flatMap((name) =>
+    values[name] === undefined ? [] : [`--${name}`, values[name]],
+  );
+  if (values.search !== undefined) return ['service/generated', ...given, '--world', values.world];
+  const pattern = PATTERN === undefined || values.scenario !== undefined ? [] : [`service/${PATTERN}`];
+  const oneRun = values.world === 'sim' ? ['--world', 'sim', '--seeds', '1', '-j', '0'] : ['-j', '1'];
+  return [...pattern, ...given, ...oneRun];
 }
 
 /** A finding's ID follows its anomaly, so that one known cause does not hide another with the same symptom. */

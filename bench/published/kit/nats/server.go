@@ -36,6 +36,21 @@ func createStream(js nats.JetStreamContext) {
 	}
 }
 
+// Asks for the first message from this offset on, so that the server passes over a gap, as it does for a consumer.
+func nextMessage(connection *nats.Conn, offset uint64) (*nats.RawStreamMsg, error) {
+	request := orExit(json.Marshal(map[string]any{"seq": offset, "next_by_subj": "records"}))
+	reply, err := connection.Request("$JS.API.STREAM.MSG.GET.records", request, time.Second)
+	if err != nil {
+		return nil, err
+	}
+	var next server.JSApiMsgGetResponse
+	orExit(0, json.Unmarshal(reply.Data, &next))
+	if next.Message == nil {
+		return nil, nats.ErrMsgNotFound
+	}
+	return &nats.RawStreamMsg{Sequence: next.Message.Sequence, Data: next.Message.Data}, nil
+}
+
 func main() {
 	options := &server.Options{ServerName: os.Args[1], JetStream: true, StoreDir: "/data/nats", Cluster: server.ClusterOpts{Name: "test", Port: 6222}}
 	for _, node := range os.Args[2:] {
@@ -71,12 +86,16 @@ func main() {
 		page := []record{}
 		for offset := max(from, info.State.FirstSeq, 1); len(page) < pageSize; offset++ {
 			message, err := js.GetMsg("records", offset)
+			if errors.Is(err, nats.ErrMsgNotFound) && offset < info.State.LastSeq {
+				message, err = nextMessage(connection, offset)
+			}
 			if errors.Is(err, nats.ErrMsgNotFound) {
 				break
 			}
 			if err != nil {
 				return nil, err
 			}
+			offset = message.Sequence
 			page = append(page, record{offset, string(message.Data)})
 		}
 		return page, nil

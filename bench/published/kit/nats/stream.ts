@@ -1,9 +1,12 @@
 /** A JetStream stream with three replicas. */
-import { defineService, log, type Target } from 'pitchpole';
+import { defineService, type LogOptions, log, type Target } from 'pitchpole';
 import { go } from '../containers.ts';
 
 /** By default, NATS syncs every two minutes, so only `sync_interval: always` protects a record from a power loss. */
-export const stream = (survives: 'kill' | 'power-loss'): Target =>
+export const stream = (
+  survives: 'kill' | 'power-loss',
+  promises: Pick<LogOptions, 'toleratesDamagedMinority'> = {},
+): Target =>
   defineService({
     name: 'service',
     nodes: 3,
@@ -17,6 +20,7 @@ export const stream = (survives: 'kill' | 'power-loss'): Target =>
     implements: log({
       survives,
       failsOver: true,
+      ...promises,
       client: {
         append: ({ input, post }) => post('/records', { value: input }),
         poll: ({ input, get }) => get(`/records/${input}`),
