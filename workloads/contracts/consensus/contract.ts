@@ -7,7 +7,8 @@ import { mistake } from '../../../harness/service/mistakes.ts';
 import { declined } from '../parts/completions.ts';
 import { contractOf } from '../parts/contract.ts';
 import type { ContractDefinition, Given } from '../parts/definition.ts';
-import { survivesPowerLoss } from '../parts/promises.ts';
+import { minorityNeeds } from '../parts/minority.ts';
+import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
 import { versionedRead } from '../parts/rows/versions.ts';
 import { generatedPattern } from '../parts/search.ts';
 import { requireNeeds } from '../parts/validation.ts';
@@ -102,7 +103,7 @@ implements: consensus({
 function validate(given: Given<Promises>): void {
   const { hasLeads, nodes, clientNodes } = given.service;
   const { has } = given;
-  requireNeeds('consensus', given, { repairsTornWrites: [survivesPowerLoss] });
+  requireNeeds('consensus', given, { repairsTornWrites: [survivesPowerLoss], ...minorityNeeds(survivesKill) });
   if (!hasLeads) {
     const example = "`inspect: '/status', leads: (state) => state.role === 'leader' && { term: Number(state.term) }`";
     throw mistake(

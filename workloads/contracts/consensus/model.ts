@@ -17,6 +17,7 @@ import { abstained, type Checker } from '../../../harness/core/model/verdict.ts'
 import { append } from '../../append.ts';
 import type { Given } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';
+import { damagedMinority } from '../parts/minority.ts';
 import { pastKnownStaleReads } from '../parts/rows/known-stale-reads.ts';
 import { namingLosses } from '../parts/rows/losses.ts';
 import { hooksOf } from '../parts/rows/timeline.ts';
@@ -24,14 +25,14 @@ import { sameVersions } from '../parts/rows/versions.ts';
 import type { Promises } from './options.ts';
 import { leaderChanges, stepDownTime } from './rules/leaders.ts';
 import { failoverTime, majorityServes } from './rules/outages.ts';
-import { growingTerms } from './rules/terms.ts';
+import { exceptForgottenTerms, growingTerms } from './rules/terms.ts';
 
 export const model = (given: Given<Promises>): Checker[] => [
   namingLosses(pastKnownStaleReads(linearizableKeys)),
   namingLosses(pastKnownStaleReads(linearizableLists), 'list'),
   sameVersions,
-  splitBrain({ signs: 2 }),
-  growingTerms,
+  exceptForgottenTerms(splitBrain({ signs: 2 }), given.promises),
+  exceptForgottenTerms(growingTerms, given.promises),
   noCrashes(given),
   majorityServes(given),
   failoverTime(given),
@@ -66,8 +67,8 @@ const linearizableLists: Checker = {
   },
 };
 
-/** A node may exit when it learns of its removal, even from its log after it has joined again. */
-const noCrashes = ({ service }: Given<Promises>): Checker => ({
+/** A node may exit on damaged files, or when it learns of its removal, even from its log after it has joined again. */
+const noCrashes = ({ promises, service }: Given<Promises>): Checker => ({
   name: 'crashes',
   check(history) {
     const { acceptedCrashes = [] } = service.scenario;
@@ -75,6 +76,7 @@ const noCrashes = ({ service }: Given<Promises>): Checker => ({
     const mayExit = ({ node, at }: NodeEvent): boolean =>
       acceptedCrashes.includes(node) ||
       acceptedCrashes.includes(serviceOf(node)) ||
+      damagedMinority(history, promises, at).includes(node) ||
       removals.some(({ options, from }) => options.input === node && from <= at);
     const events = history.events.filter((event) => event.kind !== 'crashed' || !mayExit(event));
     return crashes().check({ ...history, events });

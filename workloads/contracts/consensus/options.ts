@@ -4,11 +4,12 @@ import { z } from 'zod';
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks } from '../parts/client.ts';
+import { minorityPromises, type WithReplicas } from '../parts/minority.ts';
 import { diskPromises, duration, flag, type Stated, survives, type WithDisk } from '../parts/promises.ts';
 import type { VersionedValue } from '../parts/rows/versions.ts';
 
 /** The promises, operations and hooks of `consensus`. */
-export interface ConsensusOptions extends WithHooks<ConsensusHooks>, WithDisk, Stated<typeof fields> {
+export interface ConsensusOptions extends WithHooks<ConsensusHooks>, WithDisk, WithReplicas, Stated<typeof fields> {
   readonly client: ConsensusClient | HttpClient;
 }
 
@@ -46,6 +47,7 @@ const fields = {
   /** What an acknowledged write survives on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
   survives,
   ...diskPromises,
+  ...minorityPromises,
   /** A write succeeds again within this time after the leader is lost. */
   failoverWithin: duration.optional(),
   /** A leader that is cut off from the majority stops leading within this time. */

@@ -5,6 +5,7 @@ import { seconds } from '../../../harness/core/model/define.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { contractOf } from '../parts/contract.ts';
 import { type ContractDefinition, type Given, needsPromise, severalNodes } from '../parts/definition.ts';
+import { minorityNeeds } from '../parts/minority.ts';
 import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
 import { generatedPattern } from '../parts/search.ts';
 import { requireNeeds } from '../parts/validation.ts';
@@ -89,6 +90,10 @@ function validate(given: Given<Promises>): void {
   requireNeeds<Promises>('log', given, {
     repairsTornWrites: [survivesPowerLoss],
     failsOver: [survivesKill, severalNodes],
+    ...minorityNeeds<Promises>(needsPromise('failsOver'), {
+      text: 'at least 3 nodes that take requests',
+      isMet: ({ service }) => service.clientNodes.length >= 3,
+    }),
     durableReads: [survivesKill],
     detectsDamage: [survivesKill],
     lossPerBitFlip: [needsPromise('detectsDamage')],

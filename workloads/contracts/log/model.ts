@@ -15,6 +15,7 @@ import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { runningMax } from '../../lib/sorted.ts';
 import type { Given } from '../parts/definition.ts';
 import { endOf, injected, isOk } from '../parts/history.ts';
+import { damagedMinority } from '../parts/minority.ts';
 import { unrepairedNodes } from '../parts/recovery.ts';
 import type { Promises } from './options.ts';
 import { lossPerBitFlip } from './rules/losses.ts';
@@ -41,9 +42,10 @@ export function mayRefuse(history: History, promises: Promises): readonly NodeId
 const staysUp = (promises: Promises): Checker => ({
   name: 'crashes',
   check(history) {
-    const isRefusal = ({ kind, at }: NodeEvent): boolean =>
+    const isRefusal = ({ kind, node, at }: NodeEvent): boolean =>
       kind === 'crashed' &&
-      mayRefuse({ ...history, faults: history.faults.filter(({ from }) => from <= at) }, promises).length > 0;
+      (damagedMinority(history, promises, at).includes(node) ||
+        mayRefuse({ ...history, faults: history.faults.filter(({ from }) => from <= at) }, promises).length > 0);
     return crashes().check({ ...history, events: history.events.filter((event) => !isRefusal(event)) });
   },
 });

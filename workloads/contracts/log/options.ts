@@ -2,10 +2,11 @@
 import { z } from 'zod';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks } from '../parts/client.ts';
+import { minorityPromises, type WithReplicas } from '../parts/minority.ts';
 import { count, diskPromises, flag, oneOf, type Stated, survives, type WithDisk } from '../parts/promises.ts';
 
 /** The promises, operations and hooks of `log`. */
-export interface LogOptions extends WithHooks<LogHooks>, WithDisk, Stated<typeof fields> {
+export interface LogOptions extends WithHooks<LogHooks>, WithDisk, WithReplicas, Stated<typeof fields> {
   readonly client: LogClient | HttpClient;
 }
 
@@ -29,6 +30,7 @@ const fields = {
   /** A record that a consumer has read survives as much as an acknowledged one. */
   durableReads: flag.optional(),
   ...diskPromises,
+  ...minorityPromises,
   /** A record that was damaged on disk is never served. The log may drop records, answer with an error, or refuse to start. */
   detectsDamage: flag.optional(),
   /** A flipped bit makes the log drop at most this many records without an error. With 0, it takes at least two bits for each dropped record, since they may hit both of its copies. */

@@ -18,14 +18,15 @@ import {
 } from '../../../harness/core/model/verdict.ts';
 import { endOf, errorOf, hasExited, injected, isOk } from './history.ts';
 import { noiseOf, notesOf } from './limits.ts';
+import { withoutToleratedDamage } from './minority.ts';
 
 const name = 'restart';
 
-/** The nodes with a damaged file, and those with a torn write unless they were promised to repair it. */
+/** The nodes with a damaged file or a torn write that no promise covers. */
 export function unrepairedNodes(history: History, promises: object): readonly NodeId[] {
   const repairs = 'repairsTornWrites' in promises && promises.repairsTornWrites === true;
   const torn = repairs ? [] : injected(history, 'torn-write').flatMap(({ nodes }) => nodes);
-  return [...new Set([...damagedNodes(history), ...torn])];
+  return [...new Set([...damagedNodes(withoutToleratedDamage(history, promises)), ...torn])];
 }
 
 export const recovered = (mayRefuse: (history: History) => readonly NodeId[]): Checker => ({

@@ -6,7 +6,8 @@ import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf } from '../parts/contract.ts';
 import { type ContractDefinition, type Given, needsOperation } from '../parts/definition.ts';
-import { survivesPowerLoss } from '../parts/promises.ts';
+import { minorityNeeds } from '../parts/minority.ts';
+import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
 import { versionedRead } from '../parts/rows/versions.ts';
 import { generatedPattern } from '../parts/search.ts';
 import { requireNeeds } from '../parts/validation.ts';
@@ -22,7 +23,7 @@ import { divergence, insufficientReplicas, lostUpdate, sloppyQuorum } from './sc
  * tested only with more nodes than `replicas`. A request waits 3 s: raise `http.timeoutMs` if a coordinator waits longer for a replica.
  *
  * Always checked: no request succeeds on fewer nodes than its quorum, and a read returns only what was written. A write that got an
- * error may still take effect, and any of several concurrent writes may win. The loss of a disk and changes of membership are not tested.
+ * error may still take effect, and any of several concurrent writes may win. Changes of membership are not tested.
  *
  * @example
  * quorum({
@@ -118,12 +119,17 @@ function validate(given: Given<Promises>): void {
   }
   // Overlapping quorums hide a replica that is behind.
   const seesReplicas = consistency === 'eventual' ? [] : [needsOperation('readCopy')];
+  const spareReplica = { text: 'a replica more than the larger quorum', isMet: () => largest < replicas };
   requireNeeds('quorum', given, {
     add: [needsOperation('members')],
     members: [needsOperation('add')],
     repairedWithin: seesReplicas,
     repairsTornWrites: [survivesPowerLoss],
     repair: seesReplicas,
-    availableWithin: [{ text: 'a replica more than the larger quorum', isMet: () => largest < replicas }],
+    availableWithin: [spareReplica],
+    ...minorityNeeds(survivesKill, spareReplica, {
+      text: 'a `writeQuorum` of at least 2',
+      isMet: () => writeQuorum >= 2,
+    }),
   });
 }

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks } from '../parts/client.ts';
 import type { Given } from '../parts/definition.ts';
+import { minorityPromises, type WithReplicas } from '../parts/minority.ts';
 import {
   count,
   diskPromises,
@@ -19,7 +20,7 @@ import type { VersionedValue } from '../parts/rows/versions.ts';
 import { nodesNamed } from '../parts/validation.ts';
 
 /** The promises, operations and hooks of `quorum`. */
-export interface QuorumOptions extends WithHooks<QuorumHooks>, WithDisk, Stated<typeof fields> {
+export interface QuorumOptions extends WithHooks<QuorumHooks>, WithDisk, WithReplicas, Stated<typeof fields> {
   readonly client: QuorumClient | HttpClient;
 }
 
@@ -57,6 +58,7 @@ const fields = {
   /** What an acknowledged write survives on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
   survives,
   ...diskPromises,
+  ...minorityPromises,
   /** After a partition begins, a side with enough replicas serves every key within this time. */
   availableWithin: duration.optional(),
   /** All replicas agree within this time of the last write and the last fault, without the hook `repair`. */

@@ -3,6 +3,7 @@ import type { RecoveryControls } from '../../../harness/core/model/steps.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { Given } from '../parts/definition.ts';
 import { isOk } from '../parts/history.ts';
+import { damagedMinority } from '../parts/minority.ts';
 import { unusedKey } from '../parts/rows/key-names.ts';
 import { rereadMissing } from '../parts/rows/lost-writes.ts';
 import { mustDelete } from '../parts/rows/must-delete.ts';
@@ -14,8 +15,9 @@ export async function recover(controls: RecoveryControls, given: Given<Promises>
   const { clientNodes, soFar, mustServe } = controls;
   const history = soFar();
   const worked = new Set(history.operations.filter(isOk).map(({ action, node }) => `${action} ${node}`));
+  const damaged = damagedMinority(history, given.promises);
   const serving = (action: string, nodes = clientNodes): NodeId[] =>
-    nodes.filter((node) => worked.has(`${action} ${node}`));
+    nodes.filter((node) => worked.has(`${action} ${node}`) && !damaged.includes(node));
   const reads = readsOfUpdates(history);
   // Copies come first, because a read may repair them.
   const requests = [

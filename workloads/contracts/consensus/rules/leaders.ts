@@ -10,6 +10,7 @@ import { calledIn, leaderAt } from '../../../lib/timeline.ts';
 import type { Given } from '../../parts/definition.ts';
 import { injected, isOk } from '../../parts/history.ts';
 import { limit, type Measurement, noiseOf } from '../../parts/limits.ts';
+import { damagedMinority } from '../../parts/minority.ts';
 import { mayMeetRecovery } from '../../parts/rows/timeline.ts';
 import type { Promises } from '../options.ts';
 import { disruptionsOf, isUpdate, meetsHealthyGroup, nodesLostTo, type Period, periodsOf } from './periods.ts';
@@ -82,9 +83,9 @@ function stableSpansOf(history: History, promise: Stability, { promises, service
     if (promise === 'toleratedDelay') {
       return nemesis === 'slow' && milliseconds(Number(options.meanMs) + Number(options.jitterMs)) <= toleratedDelay;
     }
-    const lost = nodesLostTo(fault, service.clientNodes);
-    const isMinority = lost.length < service.clientNodes.length / 2;
-    return nemesis === 'partition' && isMinority && leader !== undefined && !lost.includes(leader);
+    const lost = new Set([...nodesLostTo(fault, service.clientNodes), ...damagedMinority(history, promises, from)]);
+    const isMinority = lost.size < service.clientNodes.length / 2;
+    return nemesis === 'partition' && isMinority && leader !== undefined && !lost.has(leader);
   }
   return faults.flatMap((fault, position) =>
     isCovered(fault) && !mayMeetRecovery(history, fault) && meetsHealthyGroup(fault, faults, electionTimeout)

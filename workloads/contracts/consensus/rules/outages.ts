@@ -10,6 +10,7 @@ import { calledIn, leaderAt } from '../../../lib/timeline.ts';
 import type { Given } from '../../parts/definition.ts';
 import { endOf, endOfHold, isOk, successesOf } from '../../parts/history.ts';
 import { limit, type Measurement, noiseOf } from '../../parts/limits.ts';
+import { damagedMinority } from '../../parts/minority.ts';
 import { recoveryTime } from '../../parts/restarts.ts';
 import { mayMeetRecovery, overlaps } from '../../parts/rows/timeline.ts';
 import { headroom } from '../../parts/unpromised.ts';
@@ -36,13 +37,13 @@ export const majorityServes = (given: Given<Promises>): Checker =>
     anomaly: 'unavailable',
     what: 'periods with a connected majority',
     cases(history) {
-      const { clientNodes, scenario } = given.service;
+      const { scenario } = given.service;
       const [firstSuccess] = successesOf(history, 'write', 'append');
       if (firstSuccess === undefined || scenario.recoverWithin === 0) return [];
       const allowed = longestOutage(given);
       const isTooLong = ({ from, to }: Outage): boolean =>
         from >= firstSuccess.calledAt && to - from > allowed && to - from > allowed + noiseOf(history, { from, to });
-      const periods = periodsOf(history, clientNodes).filter(({ majority }) => majority.length > 0);
+      const periods = undamagedPeriodsOf(history, given).filter(({ majority }) => majority.length > 0);
       return periods.map((period) => {
         const outage = outagesIn(history, period).find(isTooLong);
         if (outage === undefined) return { at: period.from, breach: undefined };
@@ -70,12 +71,11 @@ export const failoverTime = (given: Given<Promises>): Checker =>
   });
 
 /** The promise covers the loss of the leader, but not the time that other nodes take to restart or to reconnect. */
-function failoversOf(
-  history: History,
-  { promises: { electionTimeout }, service }: Given<Promises>,
-): (Measurement & Outage)[] {
+function failoversOf(history: History, given: Given<Promises>): (Measurement & Outage)[] {
+  const { service } = given;
+  const { electionTimeout } = given.promises;
   const disruptions = disruptionsOf(history);
-  return periodsOf(history, service.clientNodes).flatMap((period) => {
+  return undamagedPeriodsOf(history, given).flatMap((period) => {
     const [loss] = period.faults;
     if (loss === undefined || mayMeetRecovery(history, loss)) return [];
     if (!meetsHealthyGroup(loss, disruptions, electionTimeout)) return [];
@@ -93,6 +93,15 @@ function failoversOf(
       const value = outage.to - outage.from - tie;
       return value > 0 ? { ...outage, value, seen: `the failover took at least ${formatDuration(value)}` } : [];
     });
+  });
+}
+
+/** Lists the periods, with only the undamaged nodes in their majorities. */
+function undamagedPeriodsOf(history: History, { promises, service: { clientNodes } }: Given<Promises>): Period[] {
+  return periodsOf(history, clientNodes).map((period) => {
+    const damaged = damagedMinority(history, promises, period.from);
+    const left = period.majority.filter((node) => !damaged.includes(node));
+    return { ...period, majority: left.length > clientNodes.length / 2 ? left : [] };
   });
 }
 

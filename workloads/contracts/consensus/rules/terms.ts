@@ -1,9 +1,12 @@
 /** Checks that terms only grow. Voters that forget their term need not repeat one, but they do elect a leader for an older one. */
 import { type Reign, reignsOf } from '../../../../checkers/coordination/leadership.ts';
 import { formatDuration } from '../../../../harness/core/measure/format.ts';
-import type { Operation } from '../../../../harness/core/model/types.ts';
+import type { Observation, Operation } from '../../../../harness/core/model/types.ts';
 import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
+import { maxOf } from '../../../lib/sorted.ts';
 import { isOk } from '../../parts/history.ts';
+import { toleratedDamage } from '../../parts/minority.ts';
+import type { Promises } from '../options.ts';
 import { isUpdate } from './periods.ts';
 
 const name = 'terms';
@@ -26,6 +29,21 @@ export const growingTerms: Checker = {
     return first === undefined ? valid(name, 'no term went back') : invalid(name, anomalies, first.because);
   },
 };
+
+/** Hides from a rule that a damaged or erased node claims a term from before its damage. If that harms data, other rules fail. */
+export const exceptForgottenTerms = (rule: Checker, promises: Promises): Checker => ({
+  ...rule,
+  check(history) {
+    const damages = toleratedDamage(history, promises).map(({ nodes, from }) => {
+      const terms = history.observations.filter(({ at }) => at < from).flatMap(({ leads }) => leads?.term ?? []);
+      return { nodes, from, lastTerm: maxOf(terms) };
+    });
+    if (damages.length === 0) return rule.check(history);
+    const isForgotten = ({ node, at, leads }: Observation): boolean =>
+      damages.some(({ nodes, from, lastTerm }) => nodes.includes(node) && at > from && Number(leads?.term) <= lastTerm);
+    return rule.check({ ...history, observations: history.observations.filter((sample) => !isForgotten(sample)) });
+  },
+});
 
 /** A sample is dated when its answer arrives, so the last one of a reign may describe an earlier moment. */
 const isWriteOf = ({ node, from, until }: Reign, write: Operation): boolean =>

@@ -9,6 +9,7 @@ import { itemAt } from '../../../../harness/core/util/asserted.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
 import { countWhile, runningMax } from '../../../lib/sorted.ts';
 import { endOf, type Injected, injected, isOk } from '../../parts/history.ts';
+import { toleratedDamage, withoutToleratedDamage } from '../../parts/minority.ts';
 import type { Promises } from '../options.ts';
 import {
   appendsOf,
@@ -53,15 +54,22 @@ interface Run {
   spansDamage(a: Operation, b: Operation): boolean;
 }
 
-const damage = ['bit-flip', 'cut-short'];
+/** Lists the damage after which the log may lack records. */
+const damageIn = (history: History, promises: Promises): Injected[] =>
+  injected(withoutToleratedDamage(history, promises), 'bit-flip', 'cut-short');
+
+const crashesIn = (history: History, promises: Promises): Injected[] =>
+  [...injected(history, 'kill', 'stop', 'power', 'torn-write'), ...toleratedDamage(history, promises)].sort(
+    (a, b) => a.from - b.from,
+  );
 
 const runOf = (history: History, promises: Promises): Run => ({
   history,
   promises,
   records: recordsOf(history),
   attempts: groupBy(appendsOf(history), ({ input }) => input),
-  spansCrash: spanning(injected(history, 'kill', 'power', 'torn-write')),
-  spansDamage: spanning(injected(history, ...damage)),
+  spansCrash: spanning(crashesIn(history, promises)),
+  spansDamage: spanning(damageIn(history, promises)),
 });
 
 function spanning(faults: readonly Injected[]): (a: Operation, b: Operation) => boolean {
@@ -193,10 +201,10 @@ function disorderedPages({ history }: Run): Anomaly[] {
   );
 }
 
-function disorderedAppends({ history, records, attempts, spansDamage }: Run): Anomaly[] {
+function disorderedAppends({ history, promises, records, attempts, spansDamage }: Run): Anomaly[] {
   const sent = records.filter(({ value, by }) => attempts.get(value)?.[0] === by && !spansDamage(by, by));
   // After damage, a log may continue at a lower offset.
-  const damaged = injected(history, ...damage);
+  const damaged = damageIn(history, promises);
   const periods = groupBy(sent, ({ by }) => countWhile(damaged, ({ from }) => from <= by.calledAt));
   return [...periods.values()].flatMap((period) => {
     const highestOffset = runningMax(

@@ -6,6 +6,7 @@ import type { RecoveryControls } from '../../../../harness/core/model/steps.ts';
 import type { Invocation, Operation } from '../../../../harness/core/model/types.ts';
 import { maxOf } from '../../../lib/sorted.ts';
 import type { Given } from '../../parts/definition.ts';
+import { withoutToleratedDamage } from '../../parts/minority.ts';
 import { hasWorked } from '../../parts/restarts.ts';
 import type { Promises } from '../options.ts';
 import { appendsOf, entriesOf, isExpired, offsetsOf, retentionOf } from '../rules/records.ts';
@@ -21,7 +22,8 @@ export async function recover(controls: RecoveryControls, { promises }: Given<Pr
   const requireNoAnomaly = (): void => {
     if (oneSequence(promises).check(soFar()).valid === 'invalid') giveUp('the records were already wrong');
   };
-  const waitsUntil = damagedNodes(soFar()).length > 0 ? now() + patienceAfterDamage : undefined;
+  const mayHaveLost = damagedNodes(withoutToleratedDamage(soFar(), promises)).length > 0;
+  const waitsUntil = mayHaveLost ? now() + patienceAfterDamage : undefined;
   async function readPage(from: number): Promise<Operation> {
     const poll = (): Invocation => ({ action: 'poll', input: from });
     if (waitsUntil === undefined) return mustServe(poll, isAnswered);

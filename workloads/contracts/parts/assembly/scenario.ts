@@ -10,6 +10,7 @@ import { defined } from '../../../../harness/core/util/defined.ts';
 import type { ContractService } from '../../../../harness/service/contracts/contract.ts';
 import { usableResults } from '../client.ts';
 import { type ContractDefinition, functionNameOf, type Given, type Plan } from '../definition.ts';
+import { damagedMinority } from '../minority.ts';
 import { recovered, unrepairedNodes } from '../recovery.ts';
 import { onBusyHost } from '../time/busy-host.ts';
 import { triesCandidates, withValidProposal } from '../unpromised.ts';
@@ -66,6 +67,7 @@ export function scenarioOf<Promises extends object>(
       run: steps,
       recover,
       mayRefuse,
+      mayStayDown: (history) => damagedMinority(history, promises),
       rules,
       waitsLong,
       ...defined({ isOpenEnded, hasEpisodes, realTimeNeed }),

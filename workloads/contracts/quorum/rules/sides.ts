@@ -12,6 +12,7 @@ import { calledIn } from '../../../lib/timeline.ts';
 import type { Given } from '../../parts/definition.ts';
 import { endOf, type Injected, injected, isOk } from '../../parts/history.ts';
 import { limit, type Measurement, noiseOf, transitMargin } from '../../parts/limits.ts';
+import { damagedMinority } from '../../parts/minority.ts';
 import { lastFaultChange } from '../../parts/rows/reads.ts';
 import { faultsOf, isActive, overlaps } from '../../parts/rows/timeline.ts';
 import { type Promises, storageOf } from '../options.ts';
@@ -61,9 +62,12 @@ function outageIn(history: History, partition: Partition, given: Given<Promises>
   const { replicas, readQuorum, writeQuorum } = given.promises;
   const enough = storageOf(given).length - replicas + Math.max(readQuorum, writeQuorum);
   const faults = faultsOf(history).filter((other) => other.id !== partition.fault.id && overlaps(other, partition));
+  const damaged = damagedMinority(history, given.promises, partition.to);
+  const isUndamaged = (node: NodeId): boolean => !damaged.includes(node);
   const requests = partition.requests.filter(
     (one) =>
-      reachedFrom(one.node, partition.fault, given).length >= enough &&
+      isUndamaged(one.node) &&
+      reachedFrom(one.node, partition.fault, given).filter(isUndamaged).length >= enough &&
       !faults.some((other) => overlaps(other, { from: one.calledAt, to: endOf(one) })),
   );
   if (requests.length === 0) return undefined;

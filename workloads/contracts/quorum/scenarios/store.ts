@@ -9,6 +9,7 @@ import { type RandomHook, withBackgroundHooks } from '../../../search/background
 import type { Call, Given, ScenarioDefinition } from '../../parts/definition.ts';
 import { errorOf, isOk } from '../../parts/history.ts';
 import { completeHook } from '../../parts/hooks.ts';
+import { damagedMinority } from '../../parts/minority.ts';
 import { recoveryTime } from '../../parts/restarts.ts';
 import { inBatches } from '../../parts/rows/rows.ts';
 import { tryOut } from '../../parts/try-out.ts';
@@ -143,19 +144,21 @@ function storeOf(controls: StepControls, given: Given<Promises>) {
       partition = nodes.length < storage.length ? await cutOff(side) : undefined;
       await previous?.heal();
     },
-    /** Repeats each request until it succeeds. */
+    /** Repeats each request until it succeeds, or a damaged node has refused it. */
     async serve(requests: readonly Request[]): Promise<void> {
       const startedAt = now();
       const patience = Math.max(recoveryTime(service), 2 * (promises.availableWithin ?? 0));
       for (let left = requests; ; await sleep(milliseconds(100) + (now() - startedAt) / 4)) {
         const results = await attempt(left);
-        const failed = results.find((one) => !isOk(one));
+        const damaged = damagedMinority(controls.soFar(), promises);
+        const isOpen = (one: Operation): boolean => !isOk(one) && !damaged.includes(one.node);
+        const failed = results.find(isOpen);
         if (failed === undefined) return;
         if (now() - startedAt > patience || availability(given).check(controls.soFar()).valid === 'invalid')
           giveUp(
             `\`${failed.action}\` kept failing at ${failed.node}, which could reach ${side.join(', ')} (${errorOf(failed.completion)})`,
           );
-        left = left.filter((_, position) => !isOk(results[position] as Operation));
+        left = left.filter((_, position) => isOpen(results[position] as Operation));
       }
     },
   };
@@ -186,7 +189,7 @@ export async function converge(store: Store, repair: 'automatic' | 'hook', reads
     read.action === 'read' && store.has('readCopy') ? { ...read, action: 'readCopy' } : read,
   );
   for (let round = 1; ; round++) {
-    if (repair === 'hook') for (const node of storage) await completeHook(store, 'repair', node);
+    if (repair === 'hook') for (const node of storage) await repairAt(store, node);
     const first = soFar().operations.length;
     await store.serve(atEachNode(store, ofCopies));
     if (divergencesOf(soFar(), store).every(({ read }) => read.index < first)) return;
@@ -197,6 +200,12 @@ export async function converge(store: Store, repair: 'automatic' | 'hook', reads
     if (isOver) giveUp('the replicas did not come to agree');
     await sleep(milliseconds(200) + (now() - startedAt) / 4);
   }
+}
+
+/** Calls the hook `repair`, which must succeed unless the node is damaged. */
+function repairAt(store: Store, node: NodeId): Promise<unknown> {
+  const mayRefuse = damagedMinority(store.soFar(), store.promises).includes(node);
+  return mayRefuse ? store.hook({ action: 'repair', input: null, node }) : completeHook(store, 'repair', node);
 }
 
 async function tryAll(store: Store): Promise<void> {
