@@ -30,8 +30,8 @@ function unexpected(history: History, { acceptedCrashes, steps }: Policy): reado
   const isSuspect = ({ event: { at, name = '' } }: Death): boolean =>
     programmingError.test(name) && !/fetch failed|terminated/.test(name) && !isDisturbed(history, { from: at, to: at });
   const isLegalRefusal = ({ event: { at, node } }: Death): boolean => {
-    const faults = history.faults.filter(({ from }) => from <= at);
-    return steps?.mayRefuse?.({ ...history, faults }).includes(node) === true;
+    const before = { ...history, faults: history.faults.filter(({ from }) => from <= at) };
+    return [steps?.mayRefuse?.(before), steps?.mayStayDown?.(before)].flat().includes(node);
   };
   return deathsOf(history)
     .filter((death) => death.of !== 'fault' || (acceptedCrashes !== undefined && isSuspect(death)))

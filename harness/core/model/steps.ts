@@ -38,6 +38,8 @@ export interface Steps {
   recover?(controls: RecoveryControls): Promise<void>;
   /** The nodes that may refuse to work after the faults of this history. Default: those whose files were damaged. */
   mayRefuse?(history: History): readonly NodeId[];
+  /** The nodes that may exit or stay down after the faults of this history, while the others must serve. Default: none. */
+  mayStayDown?(history: History): readonly NodeId[];
 }
 
 export interface RecoveryControls extends StepControls {

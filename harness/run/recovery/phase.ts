@@ -47,6 +47,8 @@ interface Phase extends RecoveryPlan {
   readonly patience: Patience;
   /** The nodes whose files were damaged in a way that they need not repair. */
   readonly mayRefuse: readonly NodeId[];
+  /** See `Steps.mayStayDown`. */
+  readonly mayStayDown: readonly NodeId[];
 }
 
 class StaysBroken extends Error {
@@ -87,7 +89,8 @@ export async function playRecovery(plan: RecoveryPlan, controls: StepControls): 
   await controls.sleep(0);
   if (plan.steps !== undefined) void noteHostStalls(controls);
   const patience = createPatience(controls.cluster);
-  const phase = { ...plan, controls, patience, mayRefuse: mayRefuse(controls.soFar()) };
+  const mayStayDown = plan.steps?.mayStayDown?.(controls.soFar()) ?? [];
+  const phase = { ...plan, controls, patience, mayStayDown, mayRefuse: mayRefuse(controls.soFar()) };
   let outcome: RecoveryOutcome = { result: 'recovered' };
   try {
     await awaitNodes(phase);
@@ -184,9 +187,9 @@ function endUnserved(
 }
 
 /** Gives up if something other than a bug can explain the problem. */
-function requireFairWait({ controls }: Phase, deadline: Deadline, problem: string): void {
+function requireFairWait({ controls, mayStayDown }: Phase, deadline: Deadline, problem: string): void {
   if (deadline.wasHostTooBusy()) controls.giveUp(`${problem}, which a busy host could explain`);
-  const exited = controls.cluster.nodes.find((node) => finalExitOf(controls.soFar(), node));
+  const exited = controls.cluster.nodes.find((node) => !mayStayDown.includes(node) && finalExitOf(controls.soFar(), node));
   if (exited !== undefined) controls.giveUp(`${problem}, and ${exited} had exited: give it a restart policy`);
 }
 
@@ -206,8 +209,8 @@ function finalExitOf(history: History, node: NodeId): NodeEvent | undefined {
   return last?.kind === 'crashed' && !isRestarted(last) ? last : undefined;
 }
 
-function mustRun({ controls, mayRefuse, acceptedCrashes = [] }: Phase, node: NodeId): boolean {
-  if (mayRefuse.includes(node)) return false;
+function mustRun({ controls, mayRefuse, mayStayDown, acceptedCrashes = [] }: Phase, node: NodeId): boolean {
+  if (mayRefuse.includes(node) || mayStayDown.includes(node)) return false;
   const history = controls.soFar();
   const exit = finalExitOf(history, node);
   if (exit === undefined) return true;

@@ -21,6 +21,7 @@ import type { Promises } from './options.ts';
 import { longestOutage } from './rules/outages.ts';
 import { type Group, groupOf, outageMargin } from './scenarios/group.ts';
 import { awaitLoad, registers } from './scenarios/scenario.ts';
+import { nemesesOfDamage, promisedDamages, unpromisedDamages } from '../parts/minority.ts';
 
 export const generated: ScenarioDefinition<Promises> = {
   name: 'generated',
@@ -33,6 +34,7 @@ export const generated: ScenarioDefinition<Promises> = {
     nemeses: [
       ...nemesesOfReplicas,
       'crash-point',
+...nemesesOfDamage(given.promises),
       ...survivedCrashes(given.promises),
       ...(given.promises.toleratesClockJumps ? ['clock'] : []),
     ],

@@ -12,6 +12,7 @@ import { createKeyPicker, randomKey } from '../parts/rows/key-names.ts';
 import { generate } from '../parts/search.ts';
 import { largest } from './scenarios/scripts.ts';
 import { clockTolerance, converge, readsOfUpdates, repairHooks, type Store, scenario } from './scenarios/store.ts';
+import { nemesesOfDamage, promisedDamages, unpromisedDamages } from '../parts/minority.ts';
 
 const shares = { reads: 0.4, deletes: 0.2, sets: 0.2, races: 0.1, roundsWithRepair: 0.5, healsWithSwap: 0.5 };
 
@@ -27,6 +28,7 @@ export const generated = scenario({
   nemeses: (promises) => [
     ...nemesesOfReplicas,
     'crash-point',
+...nemesesOfDamage(promises),
     ...survivedCrashes(promises),
     ...(promises.toleratesClockSkew ? ['clock'] : []),
   ],
@@ -65,7 +67,9 @@ function replicasOf(store: Store): Replicas {
   return {
     nodes: () => storage,
     crashes: () => survivedCrashes(promises),
-    electsLeader: false,
+  damages: promisedDamages(promises),
+unpromised: unpromisedDamages(promises),
+  electsLeader: false,
     servesWithin: timeout,
     writeAt(nodes) {
       const coordinators = clientNodes.filter((node) => nodes.includes(node) || !storage.includes(node));

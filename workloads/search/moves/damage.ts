@@ -1,19 +1,105 @@
-/** Damages the files of one replica, while all others are well. */
+/**
+ * Damages or erases the files of one replica, while all others are well. A cluster gets no further fault until that node has caught up.
+ * No client can see that it has also repaired all of its files, so any later damage hits the same node.
+ */
 
-import { catchUpPatience } from '../generation.ts';
-import type { MoveContext, MoveOf } from '../play/state.ts';
-import { nameOf } from '../play/words.ts';
+import type { JsonObject, NodeId } from '../../../harness/core/model/types.ts';
+import { stepNote } from '../../../harness/core/search/round.ts';
+import type { Random } from '../../../harness/core/util/random.ts';
+import { catchUpPatience, type Replicas } from '../generation.ts';
+import { makeLead } from '../play/handover.ts';
+import { readAt, servesReads } from '../play/reading.ts';
+import { hasExited, tryWrite } from '../play/serving.ts';
+import { type MoveContext, type MoveOf, majorityOf, type RoundState, type Search, without } from '../play/state.ts';
+import { describeLeaving, nameOf } from '../play/words.ts';
+import { cutOff } from './outages.ts';
 
-export async function damage(
-  { round, search, nodes: [target], tell }: MoveContext,
-  { by }: MoveOf<'damage'>,
-): Promise<void> {
-  if (target === undefined || !search.generation.replicas?.damages?.includes(by)) return;
-  await round.disruptions.end(round.disruptions.active);
-  const fault = await search.tryInject(by, { target });
-  if (fault === undefined) return;
-  tell(`the files of ${nameOf(search, [target])} are damaged (${by})`);
+/** A clean stop often discards the log from which a killed node would repair its other files. */
+const cleanStopShare = 0.6;
+
+export async function damage(context: MoveContext, { by }: MoveOf<'damage'>): Promise<void> {
+  const { round, search, random, tell } = context;
+  const { replicas } = search.generation;
+  await round.disruptions.settle();
+  const areAllWell = round.disruptions.active.length === 0 && round.removal === undefined;
+  if (!replicas?.damages?.includes(by) || !areAllWell) return;
+  const target = search.damaged ?? chooseTarget(context, replicas);
+  const name = nameOf(search, [target]);
+  const { options, effect } = drawDamage(by, random);
+  const stop = random.chance(cleanStopShare) ? await search.tryInject('stop', { target }) : undefined;
+  // The nemesis cannot tell which nodes are replicas of each other.
+  const fault = await search.tryInject(by, { ...options, target, unbounded: 'yes' });
+  search.leaders.forget(target);
+  if (fault === undefined) return stop?.heal();
+  search.damaged = target;
+  tell(`${name} is ${stop === undefined ? 'killed' : 'stopped'}, ${effect}, and it starts again`);
+  await stop?.heal();
   await fault.heal();
   round.disruptions.returned.push(target);
-  await search.sleep(catchUpPatience(search.generation.reactsWithin));
+  round.load.stop();
+
+  const hasCaughtUp = await awaitCatchUp(round, replicas, target);
+  search.tally.count('audits', `of a damaged node that ${hasCaughtUp ? 'caught' : 'did not catch'} up`);
+  if (!hasCaughtUp) search.endedBecause = `${target} did not catch up after \`${by}\`, so no further fault was injected`;
+  else if (search.leaders.among(replicas.nodes()) !== undefined) await readAllAsLeader(round, replicas, target);
+}
+
+/** Prefers a node that takes requests. Another one beside those may be no replica, but a coordinator with the only copy of its data. */
+function chooseTarget({ nodes, random }: MoveContext, replicas: Replicas): NodeId {
+  const readers = replicas.nodes().filter((node) => replicas.readers.includes(node));
+  const candidates = readers.length > 0 ? readers : replicas.nodes();
+  return nodes.find((node) => candidates.includes(node)) ?? random.pick(candidates);
+}
+
+function drawDamage(nemesis: string, random: Random): { readonly options: JsonObject; readonly effect: string } {
+  if (nemesis === 'wipe') return { options: {}, effect: 'its disk is erased' };
+  if (nemesis === 'cut-short') {
+    return { options: { bytes: random.pick([10, 150, 2 ** 12, 2 ** 30]) }, effect: 'one of its files is truncated' };
+  }
+  const bits = random.pick([1, 1, 4, 16]);
+  const flipped = bits === 1 ? 'a bit is flipped' : `${bits} bits are flipped`;
+  return { options: { bits }, effect: `${flipped} in one of its files` };
+}
+
+/** Resolves to whether the node serves all data, if followers serve reads, and takes part in a new write, if there is a leader. */
+async function awaitCatchUp(round: RoundState, replicas: Replicas, node: NodeId): Promise<boolean> {
+  const { search } = round;
+  const patience = catchUpPatience(search.generation.reactsWithin);
+  if (hasExited(search, node)) return false;
+  const isReader = search.allServeReads && replicas.readers.includes(node);
+  if (isReader) {
+    const servesAll = await readAll(search, replicas, node);
+    if (!servesAll) return false;
+    if (!replicas.electsLeader) return true;
+  }
+  const write = await tryWrite(round, replicas.nodes(), patience);
+  if (write === undefined || hasExited(search, node)) return false;
+  const leader = await search.leaders.awaitAmong(replicas.nodes(), replicas.servesWithin);
+  if (leader === node) return true;
+  // The cut below may then hit the leader, so the node first gets all of its time.
+  if (leader === undefined) await search.sleep(patience);
+
+  // A node may only pass reads on. But a bare majority that includes it cannot write without it.
+  const spare = without(replicas.nodes(), [node, leader]).slice(0, replicas.nodes().length - majorityOf(search));
+  const cutting = describeLeaving(search, spare, 'partition');
+  search.note(stepNote, `To see that ${node} has caught up, ${cutting} for one write.`);
+  const cuts = await cutOff(round, spare);
+  const proof = await tryWrite(round, without(replicas.nodes(), spare), patience);
+  await round.disruptions.end(cuts);
+  return cuts.length > 0 && proof !== undefined;
+}
+
+async function readAllAsLeader(round: RoundState, replicas: Replicas, node: NodeId): Promise<void> {
+  const leads = replicas.electsLeader && (await makeLead(round, node));
+  if (!leads) return;
+  round.search.note(stepNote, `Now ${node} leads, and all of its data is read.`);
+  await readAll(round.search, replicas, node);
+}
+
+/** Reads also what was read before, since damage changes old data. Resolves to whether the node answered everything. */
+async function readAll(search: Search, replicas: Replicas, node: NodeId): Promise<boolean> {
+  const serves = await servesReads(search, replicas, node, catchUpPatience(search.generation.reactsWithin));
+  if (!serves) return false;
+  const read = await readAt(search, replicas, [node], 0);
+  return read.length > 0;
 }

@@ -76,11 +76,11 @@ export async function awaitWrite(round: RoundState): Promise<Operation | undefin
   if (replicas?.electsLeader && present.length < majorityOf(search)) return tryWrite(round, present, reactsWithin);
   const limit = replicas?.provesOutageAfter;
   const areConnected = disruptions.active.every(({ kind, nemesis }) => kind === 'outage' && nemesis !== 'drip');
-  const members = without(present, [removal?.node]).filter((node) => !hasExited(search, node));
+  const members = without(present, [removal?.node, search.damaged]).filter((node) => !hasExited(search, node));
   if (limit === undefined || !areConnected || members.length < majorityOf(search)) return tryWrite(round, present);
   // A node whose removal is in doubt need not serve, but may be the leader.
   const write = await insistOnWrite(round, present);
   return write ?? search.giveUp(`${members.join(', ')} acknowledged no write within ${formatDuration(limit)}`);
 }
 
-const hasExited = ({ soFar }: Search, node: NodeId): boolean => lastChangeOf(soFar(), node)?.kind === 'crashed';
+export const hasExited = ({ soFar }: Search, node: NodeId): boolean => lastChangeOf(soFar(), node)?.kind === 'crashed';
