@@ -19,6 +19,11 @@ export const libraries: readonly Library[] = [
 
 const here = import.meta.dirname;
 
+export function casesOf({ name }: Library): string[] {
+  const [, ...rows] = readFileSync(join(here, name, 'cases.tsv'), 'utf8').trim().split('\n');
+  return rows.map((row) => row.slice(0, row.indexOf('\t')));
+}
+
 /** Returns the folder of a project with the config and the built server. */
 export function build({ name, module, server }: Library): string {
   const project = resolve('.pitchpole/bench/planted', name);
