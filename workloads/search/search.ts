@@ -87,6 +87,7 @@ async function playRounds(search: Search, schedule: RoundSchedule): Promise<bool
     // Time must pass even if no round can be played.
     if (!wasPlayed) await search.sleep(milliseconds(50));
     else if (await hasViolation()) return true;
+    if (search.endedBecause !== undefined) return false;
   }
   return false;
 }
@@ -97,7 +98,8 @@ const mayOverlap = ({ steps, ending }: Round): boolean =>
   steps.some(({ role, move }) => role !== 'backend' && !['fault', 'return', 'silence'].includes(move.do));
 
 /** Notes what is untested, and gives up if the run has shown too little. A trial is judged together with the others. */
-function conclude({ soFar, note, giveUp, generation }: Search, coverage: SearchCoverage, isViolated: boolean): string {
+function conclude(search: Search, coverage: SearchCoverage, isViolated: boolean): string {
+  const { soFar, note, giveUp, generation, endedBecause } = search;
   const history = soFar();
   const { isTrial, episode: repeated } = history.header.changed ?? {};
   const summary = describeCoverage(coverage);
@@ -107,6 +109,7 @@ function conclude({ soFar, note, giveUp, generation }: Search, coverage: SearchC
     note(untestedNote, 'the run stopped at a violation');
     return repetitions ? `${repetitions}; ${summary}` : summary;
   }
+  if (endedBecause !== undefined) note(untestedNote, endedBecause);
   const gaps = repetitions ? [`${repetitions} without a violation, and no other round`] : missedGoals(coverage);
   for (const gap of gaps) note(untestedNote, gap);
   const successes = loadOperations(history).filter(isOk).length;

@@ -24,10 +24,13 @@ export async function playRound(search: Search, plan: Round): Promise<boolean> {
   const round = beginRound(search, plan);
   try {
     let movesMade = 0;
-    for (const step of plan.steps) movesMade += Number(await playStep(round, step));
+    for (const step of plan.steps) {
+      if (search.endedBecause === undefined) movesMade += Number(await playStep(round, step));
+    }
     if (plan.steps.length > 0 && movesMade === 0 && search.now() - start < milliseconds(1)) return false;
     search.tally.count('rounds', `of ${plan.kind}`);
-    await endRound(round, plan.ending, start, createRandom(plan.stream).split('ending'));
+    if (search.endedBecause !== undefined) await round.load.finish();
+    else await endRound(round, plan.ending, start, createRandom(plan.stream).split('ending'));
     return true;
   } finally {
     round.load.stop();

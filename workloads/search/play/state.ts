@@ -24,6 +24,10 @@ export interface Search extends StepControls {
   readonly onceRemoved: Set<NodeId>;
   /** Whether all nodes have been seen to serve reads at the same time. Otherwise followers are not waited for. */
   allServeReads: boolean;
+  /** The one node whose files have been damaged or erased. */
+  damaged?: NodeId;
+  /** Set if this cluster may get no further fault. It is a clause. */
+  endedBecause?: string;
 }
 
 export interface RoundState {
