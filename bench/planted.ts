@@ -14,8 +14,8 @@ import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { counted } from '../harness/core/measure/format.ts';
 import { build, casesOf, libraries } from './planted/build.ts';
-import { compare } from './planted/compare.ts';
 import { runCommand, type Searched } from './planted/command.ts';
+import { compare } from './planted/compare.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -32,12 +32,17 @@ const { values, positionals } = parseArgs({
 });
 const library = libraries.find(({ name }) => name === values.library);
 if (library === undefined) {
-  throw new Error(`There is no library \`${values.library}\`. Choose from: ${libraries.map(({ name }) => name).join(', ')}.`);
+  throw new Error(
+    `There is no library \`${values.library}\`. Choose from: ${libraries.map(({ name }) => name).join(', ')}.`,
+  );
 }
 const all = [...casesOf(library), 'control'];
 const unknown = positionals.find((name) => !all.includes(name));
 if (unknown !== undefined) throw new Error(`There is no case \`${unknown}\`. Choose from: ${all.join(', ')}.`);
-if (values.against !== undefined && (positionals[0] ?? values.world ?? values.timings ?? values.workers) !== undefined) {
+if (
+  values.against !== undefined &&
+  (positionals[0] ?? values.world ?? values.timings ?? values.workers) !== undefined
+) {
   throw new Error('`--against` takes no case, `--world`, `--timings` or `--workers`.');
 }
 const { world = 'sim', timings = world === 'sim' ? '10' : '3' } = values;
@@ -68,10 +73,15 @@ async function measure(name: string, seed: string): Promise<boolean> {
     return false;
   }
   if (search === undefined || failure === undefined) return reportProblem(`${name}: NO VERDICT`, log);
-  if (name === 'control') return reportProblem(`control: FAILED, ${describeFailure(failure)}; ${describeSearch(search)}`, log);
+  if (name === 'control')
+    return reportProblem(`control: FAILED, ${describeFailure(failure)}; ${describeSearch(search)}`, log);
 
   const history = String((failure.shrunk ?? failure).run.toldBy);
-  const control = await runCommand({ project, name: 'control', words: ['replay', history, '--seeds', timings, ...flags] });
+  const control = await runCommand({
+    project,
+    name: 'control',
+    words: ['replay', history, '--seeds', timings, ...flags],
+  });
   const outcome = control.scenario?.outcome ?? 'no result';
   if (outcome !== 'PASS') {
     return reportProblem(`${name}: NOT CREDITED, ${describeFailure(failure)}; on the control: ${outcome}`, control.log);

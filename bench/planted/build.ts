@@ -20,7 +20,9 @@ export const libraries: readonly Library[] = [
 const here = import.meta.dirname;
 
 export function casesOf({ name }: Library): string[] {
-  const [, ...rows] = readFileSync(join(here, name, 'cases.tsv'), 'utf8').trim().split('\n');
+  const [, ...rows] = readFileSync(join(here, name, 'cases.tsv'), 'utf8')
+    .trim()
+    .split('\n');
   return rows.map((row) => row.slice(0, row.indexOf('\t')));
 }
 

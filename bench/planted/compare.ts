@@ -19,13 +19,18 @@ export async function compare(built: string, baseline: string, seed: string, tim
   const project = mkdtempSync(join(tmpdir(), 'pitchpole-bench-'));
   const generated = ['run', 'service/generated', '--seed', seed];
   try {
-    for (const name of ['app', 'pitchpole.config.ts']) cpSync(join(built, name), join(project, name), { recursive: true });
+    for (const name of ['app', 'pitchpole.config.ts'])
+      cpSync(join(built, name), join(project, name), { recursive: true });
     const before = await measureContainers(project, baseline, [...generated, '--duration', time]);
     const now = await measureContainers(project, root, [...generated, '--duration', time]);
-    console.log(`  The controller takes ${(now.cpuSeconds / before.cpuSeconds).toFixed(2)} times the baseline's CPU time.`);
+    console.log(
+      `  The controller takes ${(now.cpuSeconds / before.cpuSeconds).toFixed(2)} times the baseline's CPU time.`,
+    );
     const changes = await measureSimulator(project, [...generated, '--world', 'sim', '--search', time]);
     const ratio = (changes / before.leaderChanges).toFixed(1);
-    console.log(`  The simulator makes ${Math.round(changes)} leader changes per real minute, ${ratio} times the baseline's.`);
+    console.log(
+      `  The simulator makes ${Math.round(changes)} leader changes per real minute, ${ratio} times the baseline's.`,
+    );
   } finally {
     rmSync(project, { recursive: true });
   }
@@ -59,7 +64,8 @@ function describePartitions(history: History): string {
 /** Resolves to the leader changes per real minute. */
 async function measureSimulator(project: string, words: readonly string[]): Promise<number> {
   const { scenario, log } = await runCommand({ project, name: 'control', words });
-  if (scenario?.outcome !== 'PASS' || scenario.search === undefined) throw new Error(`The control did not pass. See ${log}.`);
+  if (scenario?.outcome !== 'PASS' || scenario.search === undefined)
+    throw new Error(`The control did not pass. See ${log}.`);
   const { coverage, milliseconds } = scenario.search;
   return Number(coverage.counts.seen?.['leader changes']) / (milliseconds / 60_000);
 }

@@ -62,7 +62,8 @@ async function play(contract: Contract, onDamage: string, role: Role, ...nemeses
   return itemAt(await runsOf(serviceOf(contract, onDamage), 'generated', 1, { rounds, isTrial: true }), 0).run;
 }
 
-const problemsOf = (run: RunResult): readonly string[] => (run.valid === 'unknown' ? [whyInconclusive(run)] : run.anomalies);
+const problemsOf = (run: RunResult): readonly string[] =>
+  run.valid === 'unknown' ? [whyInconclusive(run)] : run.anomalies;
 const summaryOf = ({ verdicts }: RunResult): string => verdicts.map(({ summary }) => summary).join('\n');
 
 describe.each(Object.entries(contracts))('a damaged or wiped minority of `%s`', (_, contract) => {

@@ -189,7 +189,9 @@ function endUnserved(
 /** Gives up if something other than a bug can explain the problem. */
 function requireFairWait({ controls, mayStayDown }: Phase, deadline: Deadline, problem: string): void {
   if (deadline.wasHostTooBusy()) controls.giveUp(`${problem}, which a busy host could explain`);
-  const exited = controls.cluster.nodes.find((node) => !mayStayDown.includes(node) && finalExitOf(controls.soFar(), node));
+  const exited = controls.cluster.nodes.find(
+    (node) => !mayStayDown.includes(node) && finalExitOf(controls.soFar(), node),
+  );
   if (exited !== undefined) controls.giveUp(`${problem}, and ${exited} had exited: give it a restart policy`);
 }
 

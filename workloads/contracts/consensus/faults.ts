@@ -9,6 +9,7 @@ import { type FaultChoice, onEach, survivedCrashes } from '../../search/faults.t
 import type { Generation, Replicas } from '../../search/generation.ts';
 import { clientsFor, newestKey } from '../../search/load.ts';
 import { hooksByName } from '../parts/hooks.ts';
+import { promisedDamages, unpromisedDamages } from '../parts/minority.ts';
 import { strandWrites } from './scenarios/elections.ts';
 import { type Group, snapshotHooks } from './scenarios/group.ts';
 import { askLeader } from './scenarios/split-brain.ts';
@@ -128,6 +129,8 @@ export function faultsAndHooks(
       hooksAt: (target) => hooksByName(group, ['snapshot', 'maintain'], clientNodes, target),
     },
     replicas: {
+      damages: promisedDamages(promises),
+      unpromised: unpromisedDamages(promises),
       electsLeader: true,
       servesWithin: 4 * promises.electionTimeout,
       writeAt: (nodes) => nodes.map(group.write),

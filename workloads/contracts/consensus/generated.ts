@@ -12,6 +12,7 @@ import { runSearch } from '../../search/search.ts';
 import { replayOldGroup } from '../old-runs/consensus.ts';
 import type { Given, ScenarioDefinition } from '../parts/definition.ts';
 import { isOk } from '../parts/history.ts';
+import { nemesesOfDamage } from '../parts/minority.ts';
 import { withDeletes } from '../parts/rows/rows.ts';
 import { hasStoredRounds } from '../parts/search.ts';
 import { tryOut } from '../parts/try-out.ts';
@@ -21,7 +22,6 @@ import type { Promises } from './options.ts';
 import { longestOutage } from './rules/outages.ts';
 import { type Group, groupOf, outageMargin } from './scenarios/group.ts';
 import { awaitLoad, registers } from './scenarios/scenario.ts';
-import { nemesesOfDamage, promisedDamages, unpromisedDamages } from '../parts/minority.ts';
 
 export const generated: ScenarioDefinition<Promises> = {
   name: 'generated',
@@ -34,7 +34,7 @@ export const generated: ScenarioDefinition<Promises> = {
     nemeses: [
       ...nemesesOfReplicas,
       'crash-point',
-...nemesesOfDamage(given.promises),
+      ...nemesesOfDamage(given.promises),
       ...survivedCrashes(given.promises),
       ...(given.promises.toleratesClockJumps ? ['clock'] : []),
     ],

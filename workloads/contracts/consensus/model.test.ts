@@ -32,6 +32,20 @@ it('fails the history that opens the model', () => {
   expect(check({ operations, faults: [cutOff('n1', 10, 40)] })).toEqual(['stale-read']);
 });
 
+it.each([
+  ['n2', 1, []],
+  ['n2', 2, ['split-brain']],
+  ['n3', 1, ['split-brain']],
+])('lets only a wiped node claim a term, and only an old one: %s in term %i', (node, term, anomalies) => {
+  const claims = (id: string, led: number, at: number): Observation[] => [leads(id, led, at), leads(id, led, at + 1)];
+  const parts = {
+    operations: [writeAt(0, 1), answerAt(5, 'read', 1)],
+    observations: [...claims('n1', 1, 0), ...claims('n1', 2, 30), ...claims(node, term, 40)],
+    faults: [fault('wipe', ['n2'], 10, 20)],
+  };
+  expect(check(parts, { toleratesWipedMinority: true })).toEqual(anomalies);
+});
+
 it.each(['forward', 'refuse'])('passes a group whose followers %s, until its history is corrupted', (design) => {
   const strict = { failoverWithin: seconds(1), stepDownWithin: seconds(1), stableLeader: true };
   for (const seed of seeds) {
@@ -73,6 +87,15 @@ describe('a group that refuses writes while n1 is cut off', () => {
     expect(check(refusing(['n2', 'n3'], 70))).toEqual(['unavailable']);
     expect(check(refusing(['n2', 'n3'], 50))).toEqual([]);
     expect(check(refusing(['n2', 'n3'], 50), { failoverWithin: seconds(5) })).toEqual(['slow-failover']);
+  });
+
+  it.each([
+    ['n1', ['unavailable']],
+    ['n2', []],
+  ])('does not count on the wiped node %s', (node, anomalies) => {
+    const { faults, ...parts } = refusing(['n2', 'n3'], 70);
+    const wiped = { ...parts, faults: [fault('wipe', [node], 3, 4), ...faults] };
+    expect(check(wiped, { toleratesWipedMinority: true })).toEqual(anomalies);
   });
 
   it.each([

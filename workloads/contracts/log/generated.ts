@@ -8,12 +8,12 @@ import { type FaultChoice, nemesesOfReplicas, onEach, survivedCrashes } from '..
 import { hasEpisodes, type Replicas, type Route } from '../../search/generation.ts';
 import { clientsFor, nodeOfClient } from '../../search/load.ts';
 import { isOk } from '../parts/history.ts';
+import { nemesesOfDamage, promisedDamages, unpromisedDamages } from '../parts/minority.ts';
 import { killingEachTier } from '../parts/pipeline.ts';
 import { generate } from '../parts/search.ts';
 import { entriesOf } from './rules/records.ts';
 import { failoverTime, replicaFaults } from './scenarios/failover.ts';
 import { type Log, scenario } from './scenarios/scenario.ts';
-import { nemesesOfDamage, promisedDamages, unpromisedDamages } from '../parts/minority.ts';
 
 const shares = { polls: 0.15, repeats: 0.1 };
 /** A page may hold all later records, so only the end of the run reads further back than this many offsets. */
@@ -25,7 +25,7 @@ export const generated = scenario({
     'Thousands of appends and polls, on most seeds with repeats if the log deduplicates. Trims and the crashes that a record survives come at random, with `failsOver` also single faults, overlapping outages and delayed messages of the replicas.',
   nemeses: (promises) => [
     'crash-point',
-...nemesesOfDamage(promises),
+    ...nemesesOfDamage(promises),
     ...new Set([...survivedCrashes(promises), ...(promises.failsOver ? ['kill', ...nemesesOfReplicas] : [])]),
   ],
   steps(log) {
@@ -86,9 +86,9 @@ function replicasOf(log: Log): Replicas {
   return {
     nodes: () => cluster.nodes,
     crashes: () => crashesAmidWrites(log),
-  damages: promisedDamages(log.promises),
-unpromised: unpromisedDamages(log.promises),
-  electsLeader: true,
+    damages: promisedDamages(log.promises),
+    unpromised: unpromisedDamages(log.promises),
+    electsLeader: true,
     servesWithin: 2 * failoverTime,
     writeAt: (nodes) =>
       clientNodes.filter((node) => nodes.includes(node)).map((node) => log.append(log.newValue(), node)),

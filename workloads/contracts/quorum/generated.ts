@@ -8,11 +8,11 @@ import { type FaultChoice, nemesesOfReplicas, onEach, survivedCrashes } from '..
 import type { Generation, Replicas } from '../../search/generation.ts';
 import { clientsFor, newestKey, nodeOfClient } from '../../search/load.ts';
 import { hooksByName } from '../parts/hooks.ts';
+import { nemesesOfDamage, promisedDamages, unpromisedDamages } from '../parts/minority.ts';
 import { createKeyPicker, randomKey } from '../parts/rows/key-names.ts';
 import { generate } from '../parts/search.ts';
 import { largest } from './scenarios/scripts.ts';
 import { clockTolerance, converge, readsOfUpdates, repairHooks, type Store, scenario } from './scenarios/store.ts';
-import { nemesesOfDamage, promisedDamages, unpromisedDamages } from '../parts/minority.ts';
 
 const shares = { reads: 0.4, deletes: 0.2, sets: 0.2, races: 0.1, roundsWithRepair: 0.5, healsWithSwap: 0.5 };
 
@@ -28,7 +28,7 @@ export const generated = scenario({
   nemeses: (promises) => [
     ...nemesesOfReplicas,
     'crash-point',
-...nemesesOfDamage(promises),
+    ...nemesesOfDamage(promises),
     ...survivedCrashes(promises),
     ...(promises.toleratesClockSkew ? ['clock'] : []),
   ],
@@ -67,9 +67,9 @@ function replicasOf(store: Store): Replicas {
   return {
     nodes: () => storage,
     crashes: () => survivedCrashes(promises),
-  damages: promisedDamages(promises),
-unpromised: unpromisedDamages(promises),
-  electsLeader: false,
+    damages: promisedDamages(promises),
+    unpromised: unpromisedDamages(promises),
+    electsLeader: false,
     servesWithin: timeout,
     writeAt(nodes) {
       const coordinators = clientNodes.filter((node) => nodes.includes(node) || !storage.includes(node));

@@ -34,13 +34,14 @@ export async function damage(context: MoveContext, { by }: MoveOf<'damage'>): Pr
   search.damaged = target;
   tell(`${name} is ${stop === undefined ? 'killed' : 'stopped'}, ${effect}, and it starts again`);
   await stop?.heal();
-  await fault.heal();
+  // The load meets the node as it returns, but does not go on for one that hangs.
+  await Promise.all([fault.heal(), search.sleep(search.generation.reactsWithin).then(round.load.stop)]);
   round.disruptions.returned.push(target);
-  round.load.stop();
 
   const hasCaughtUp = await awaitCatchUp(round, replicas, target);
   search.tally.count('audits', `of a damaged node that ${hasCaughtUp ? 'caught' : 'did not catch'} up`);
-  if (!hasCaughtUp) search.endedBecause = `${target} did not catch up after \`${by}\`, so no further fault was injected`;
+  if (!hasCaughtUp)
+    search.endedBecause = `${target} did not catch up after \`${by}\`, so no further fault was injected`;
   else if (search.leaders.among(replicas.nodes()) !== undefined) await readAllAsLeader(round, replicas, target);
 }
 
