@@ -14,6 +14,11 @@ import { limitToMinority, selectionOptions, selectNodes, validateTarget } from '
 const fileOption = (options: JsonObject): Pick<Corruption, 'file'> =>
   defined({ file: patternOption(options, 'file')?.source });
 
+function byteOption(options: JsonObject): { readonly byte?: number; readonly skipsZeros?: true } {
+  if (options.byte === 'used') return { skipsZeros: true };
+  return options.byte === undefined ? {} : { byte: numberOption(options, 'byte', 0) };
+}
+
 export const diskNemeses = {
   /**
    * Writes that need space fail with ENOSPC.
@@ -91,7 +96,7 @@ export const diskNemeses = {
    * Kills processes, flips bits in one file of each, and restarts them when the fault ends.
    *
    * - `bits`: Number of bits to flip. Default: 1.
-   * - `byte`: Offset of the byte to corrupt, counted from 0. Default: random bytes.
+   * - `byte`: Offset of the byte to corrupt, counted from 0. `used` picks non-zero bytes, which avoids preallocated space. Default: random bytes.
    * - `file`: Only corrupt a file whose name matches this regular expression. Default: any file.
    * - `unbounded`: `yes` allows corrupting more than a minority, or the only node of a role. Default: `no`.
    * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
@@ -106,7 +111,7 @@ export const diskNemeses = {
     (options) => ({
       kind: 'bit-flip',
       bits: numberOption(options, 'bits', 1, 1),
-      ...(options.byte === undefined ? {} : { byte: numberOption(options, 'byte', 0) }),
+      ...byteOption(options),
       ...fileOption(options),
     }),
   ),

@@ -54,7 +54,7 @@ async function play(contract: Contract, onDamage: string, role: Role, ...nemeses
     (by, stream): Round => ({
       kind: 'damaged replicas',
       stream,
-      rate: 20,
+      rate: 80,
       steps: [{ stream, trigger: { on: 'acknowledgement' }, delayMs: 500, role, move: { do: 'damage', by } }],
       ending: 'read',
     }),

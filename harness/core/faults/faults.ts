@@ -36,9 +36,9 @@ export type DiskFault =
 
 /** Damage to data that is already on disk. */
 export type Corruption =
-  /** `bit-flip` flips `bits` bits, in the byte at offset `byte`. Default: random bytes. */
+  /** `bit-flip` flips `bits` bits, in the byte at offset `byte`. Default: random bytes, with `skipsZeros` non-zero ones of one file. */
   (
-    | { readonly kind: 'bit-flip'; readonly bits: number; readonly byte?: number }
+    | { readonly kind: 'bit-flip'; readonly bits: number; readonly byte?: number; readonly skipsZeros?: true }
     /** Removes `bytes` bytes from the end of a file. */
     | { readonly kind: 'truncate'; readonly bytes: number }
   ) & {

@@ -59,7 +59,7 @@ function drawDamage(nemesis: string, random: Random): { readonly options: JsonOb
   }
   const bits = random.pick([1, 1, 4, 16]);
   const flipped = bits === 1 ? 'a bit is flipped' : `${bits} bits are flipped`;
-  return { options: { bits }, effect: `${flipped} in one of its files` };
+  return { options: { bits, byte: 'used' }, effect: `${flipped} in one of its files` };
 }
 
 /** Resolves to whether the node serves all data, if followers serve reads, and takes part in a new write, if there is a leader. */

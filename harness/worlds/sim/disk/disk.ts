@@ -7,6 +7,7 @@
  * 2020). Directory changes are not lost that way, because the file system journals them.
  */
 import type { Corruption, DiskFault } from '../../../core/faults/cluster.ts';
+import { drawUsedBytes } from '../../../core/faults/used-bytes.ts';
 import type { Disk } from '../../../core/model/node.ts';
 import type { Nanos } from '../../../core/model/types.ts';
 import type { Random } from '../../../core/util/random.ts';
@@ -232,7 +233,11 @@ function corruptFile(
   const matching = among ?? list().filter((name) => pattern.test(name));
   const candidates = matching.filter((name) => get(name).content.length() > (byte ?? 0));
   if (candidates.length === 0) return undefined;
-  const name = random.pick(candidates);
+  const used =
+    corruption.kind === 'bit-flip' && corruption.skipsZeros
+      ? drawUsedBytes(candidates, (file) => get(file).content.read(), corruption.bits, random)
+      : undefined;
+  const name = used?.file ?? random.pick(candidates);
   const { content } = get(name);
   const length = content.length();
   if (corruption.kind === 'truncate') {
@@ -241,7 +246,7 @@ function corruptFile(
     content.settle(content.mark());
     return `truncated ${name} from ${length} to ${remaining} bytes`;
   }
-  const offsets = Array.from({ length: corruption.bits }, () => byte ?? random.int(0, length - 1));
+  const offsets = used?.offsets ?? Array.from({ length: corruption.bits }, () => byte ?? random.int(0, length - 1));
   for (const offset of offsets) content.flip(offset, random.int(0, 7));
   return `flipped a bit in ${name} at ${offsets.length === 1 ? 'byte' : 'bytes'} ${offsets.join(', ')} of ${length}`;
 }

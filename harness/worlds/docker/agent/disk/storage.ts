@@ -7,10 +7,13 @@
  */
 import { randomInt } from 'node:crypto';
 import {
+  closeSync,
   existsSync,
   mkdirSync,
+  openSync,
   readdirSync,
   readFileSync,
+  readSync,
   rmSync,
   statfsSync,
   statSync,
@@ -22,9 +25,11 @@ import { basename, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import type { Corruption } from '../../../../core/faults/cluster.ts';
+import { drawUsedBytes } from '../../../../core/faults/used-bytes.ts';
 import { formatCount } from '../../../../core/measure/format.ts';
 import type { Evidence, NodeId } from '../../../../core/model/types.ts';
 import { originalName } from '../../../../core/util/file-names.ts';
+import { createRandom } from '../../../../core/util/random.ts';
 import type { AgentContext } from '../context.ts';
 import { reason } from '../tool-errors.ts';
 import { canary, loopDevicesOf } from './power.ts';
@@ -141,7 +146,11 @@ export async function damage(dataPath: string, corruption: Corruption): Promise<
   }
   // Flipping a bit twice would undo it. Attempts are limited because the files may have fewer bits than requested.
   const flips = new Map<string, { file: string; offset: number; bit: number }>();
-  for (let attempt = 0; flips.size < corruption.bits && attempt < 20 * corruption.bits; attempt++) {
+  const paths = files.map(({ file }) => file);
+  const used =
+    corruption.skipsZeros && drawUsedBytes(paths, readStart, corruption.bits, createRandom(randomInt(2 ** 32)));
+  if (used) for (const offset of used.offsets) flips.set(`${offset}`, { file: used.file, offset, bit: randomInt(8) });
+  for (let attempt = 0; !used && flips.size < corruption.bits && attempt < 20 * corruption.bits; attempt++) {
     const { file, offset: drawn } = draw();
     const offset = byte ?? drawn;
     const bit = randomInt(8);
@@ -150,6 +159,17 @@ export async function damage(dataPath: string, corruption: Corruption): Promise<
   for (const { file, offset, bit } of flips.values()) await flip(file, offset, bit);
   const examples = [...flips.values()].slice(0, 5).map(({ file, offset }) => `byte ${offset} of ${relativeName(file)}`);
   return { took: true, how: `${flips.size} bits flipped: ${examples.join(', ')}${flips.size > 5 ? ' …' : ''}` };
+}
+
+/** Reads at most the first 64 MiB, because a sparse file may be larger than the memory. */
+function readStart(file: string): Uint8Array {
+  const bytes = Buffer.alloc(Math.min(statSync(file).size, 2 ** 26));
+  const descriptor = openSync(file, 'r');
+  try {
+    return bytes.subarray(0, readSync(descriptor, bytes));
+  } finally {
+    closeSync(descriptor);
+  }
 }
 
 async function flip(file: string, offset: number, bit: number): Promise<void> {
