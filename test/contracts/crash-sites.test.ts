@@ -6,7 +6,7 @@ import { defineService } from '../../api/wrappers.ts';
 import { seconds } from '../../harness/core/model/define.ts';
 import { type Situation, situationNote } from '../../harness/core/model/steps.ts';
 import type { Nanos } from '../../harness/core/model/types.ts';
-import { untestedOf } from '../../harness/core/model/verdict.ts';
+import { searchCoverageOf } from '../../harness/core/search/coverage.ts';
 import { testsOf } from '../../harness/core/test/test.ts';
 import { assert } from '../../harness/core/util/errors.ts';
 import { runOnce } from '../../harness/run/run.ts';
@@ -19,7 +19,7 @@ import { sampleOf } from '../testing/sample.ts';
 const call = (at: number, action: string, input: string | number) =>
   ({ at: seconds(at), process: 0, action, input, node: 'n1', phase: 'main' }) as const;
 
-/** Repeats the second episode, which is the first of this kind. */
+/** Repeats the third round, which is the first of this kind. */
 function configOf(BUG: string, duration: Nanos, dataFolder = '/data'): RunConfig {
   const target = defineService({
     name: 'journal',
@@ -47,9 +47,7 @@ function configOf(BUG: string, duration: Nanos, dataFolder = '/data'): RunConfig
   const config = runConfigOf({ target, pattern, test }, 'sim');
   return {
     ...config,
-    // This only shortens the opening burst.
-    scenario: { ...config.scenario, duration: seconds(1) },
-    changed: { episode: 2, duration },
+    changed: { episode: 3, duration },
     seed: 1,
     registries: combine([target]),
   };
@@ -77,13 +75,15 @@ it('passes the fixed log, the same way each time, and counts its sites', async (
   const config = configOf('none', seconds(4));
   const { history, anomalies, doubts } = await runOnce(config);
   expect([...anomalies, ...doubts]).toEqual([]);
-  expect(notesOf<Situation>(history, situationNote)[0]?.because).toMatch(/[1-9]\d* of \d+ crash sites tried/);
+  expect(notesOf<Situation>(history, situationNote)[0]?.because).toMatch(/crash sites: [1-9]\d* tried, \d+ seen/);
   expect((await runOnce(config)).history.faults).toEqual(history.faults);
 });
 
 it('is partial if it has seen sites, but reached none', async () => {
-  const { verdicts } = await runOnce(configOf('none', seconds(1), '/state'));
-  expect(untestedOf(verdicts)).toContainEqual(expect.stringContaining('no crash site came'));
+  const { history } = await runOnce(configOf('none', seconds(1), '/state'));
+  expect(searchCoverageOf(history)?.goals).toMatchObject({
+    'no crash site came while it was waited for (search for longer)': false,
+  });
 });
 
 it('says so if no file in the data folder changes', async () => {

@@ -3,6 +3,7 @@ import { type Draft, historyOf, ok } from '../../checkers/lib/history.fixture.ts
 import { milliseconds } from '../../harness/core/model/define.ts';
 import type { StepControls } from '../../harness/core/model/steps.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
+import { freshReads, writtenValues } from '../contracts/parts/rows/reads.ts';
 import { createEarlyCheck } from './early-check.ts';
 
 /** Plays up to 100 episodes of 10 ms. Returns the one in which it stopped, and how many operations the rule has looked at. */

@@ -2,6 +2,7 @@
 
 import { seconds } from '../../harness/core/model/define.ts';
 import type { StepControls } from '../../harness/core/model/steps.ts';
+import type { Nanos } from '../../harness/core/model/types.ts';
 import type { Round } from '../../harness/core/search/round.ts';
 import type { Abilities } from './abilities.ts';
 import { drawRounds, drawTrial, firstKinds } from './draw/rounds.ts';

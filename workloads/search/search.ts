@@ -7,7 +7,7 @@ import { type EpisodeStart, episodeNote, episodesOf, nextEpisodeNote } from '../
 import { counted } from '../../harness/core/measure/format.ts';
 import { isOk } from '../../harness/core/measure/outcomes.ts';
 import { loadOperations } from '../../harness/core/measure/phases.ts';
-import { milliseconds } from '../../harness/core/model/define.ts';
+import { milliseconds, seconds } from '../../harness/core/model/define.ts';
 import { hookFault, type StepControls, untestedNote } from '../../harness/core/model/steps.ts';
 import {
   coverageNote,
@@ -20,8 +20,10 @@ import { abilitiesOf } from './abilities.ts';
 import { coverageOf, Tally } from './coverage.ts';
 import { createEarlyCheck } from './early-check.ts';
 import type { Generation } from './generation.ts';
+import { burst } from './load.ts';
 import { createSiteSearch } from './moves/crash-sites.ts';
 import { followLeaders } from './play/leaders.ts';
+import { startLoad } from './play/load.ts';
 import { LogLines } from './play/log-lines.ts';
 import { probeReaders } from './play/reading.ts';
 import { playRound } from './play/round.ts';
@@ -55,6 +57,7 @@ export async function runSearch(controls: StepControls, generation: Generation):
     await probeReaders(search, replicas);
   }
   try {
+    if (soFar().header.changed?.continuation !== undefined) await warmUp(search);
     const isViolated = await playRounds(search, schedule);
     return conclude(search, coverageOf(search, abilities), isViolated);
   } catch (error) {
@@ -73,6 +76,13 @@ async function watchLogs({ cluster: { activities }, lines, leaders }: Search): P
     if (activity.kind === 'line') lines.add(activity.node, activity.text);
     leaders.suspect(activity.node);
   });
+}
+
+/** A cluster that takes over has no burst. This shows whether the known failure ends it even without a fault. */
+async function warmUp(search: Search): Promise<void> {
+  const load = startLoad(search, { stream: 0, rate: burst.speedUp * search.generation.rate });
+  await search.sleep(seconds(1));
+  await load.finish();
 }
 
 /** Resolves to whether it stopped at a violation. */

@@ -122,6 +122,22 @@ describe('a group that refuses writes while n1 is cut off', () => {
     expect(unpromised.map(({ value }) => value)).toEqual(proposals);
   });
 
+  it.each([
+    ['fails if a node whose removal had no answer leads later', [], ['unavailable']],
+    ['passes if that node may have been added in between', ['join'], []],
+  ])('%s', (_, later, anomalies) => {
+    const call = (action: string, at: number) =>
+      fault('hook', ['n1'], at, at + 1, { options: { action, input: 'n2' } });
+    const { faults, operations } = refusing(
+      ['n2', 'n3'],
+      70,
+      call('leave', 5),
+      ...later.map((action) => call(action, 100_001)),
+    );
+    const observations = [leads('n1', 1, 0), leads('n1', 1, 1), leads('n2', 2, 101_000)];
+    expect(check({ faults, observations, operations: [...operations, writeAt(102_000, 3, 'n2')] })).toEqual(anomalies);
+  });
+
   it('passes if a node that may lead was not asked', () => {
     expect(check(refusing(['n1', 'n2'], 70))).toEqual([]);
   });

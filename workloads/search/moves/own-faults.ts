@@ -21,11 +21,10 @@ export async function injectOwnFault(
     round.disruptions.add({ kind: 'own', nemesis: kind, nodes: [], end: 'that fault ends', heal: fault.heal });
 }
 
-export async function crashAtNextSite({ search, random, tell }: MoveContext): Promise<void> {
+export async function crashAtNextSite({ search, tell }: MoveContext): Promise<void> {
   if (whyNoCrashSite(search, search.sites) !== undefined) return;
   await crashAtSite(search.sites, {
     ...search,
-    faultRandom: random,
     leaderAmong: async (nodes) => search.leaders.among(nodes),
     allServe: () => search.allServeReads || search.generation.replicas === undefined,
     underLoad: (work) => work(),

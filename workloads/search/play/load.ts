@@ -24,7 +24,10 @@ export interface RoundLoad {
 const patientShares = [0, 0, 0.3];
 const pauseAfterError = milliseconds(200);
 
-export function startLoad(search: Search, { rate, hooksEveryMs, stream }: Round): RoundLoad {
+export function startLoad(
+  search: Search,
+  { rate, hooksEveryMs, stream }: Pick<Round, 'rate' | 'hooksEveryMs' | 'stream'>,
+): RoundLoad {
   const { generation, leaders, clientNodes, sleep, now } = search;
   const { operate, clients = defaultClients, hooks, replicas } = generation;
   const random = createRandom(stream);

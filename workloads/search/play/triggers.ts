@@ -17,6 +17,8 @@ export interface Firing {
 const patience = { leader: 4, activity: 2 };
 /** The chance that a line fires when it is first seen. */
 const newLineShare = 0.4;
+/** So many requests cause about a dozen messages and syncs. */
+const maxRequests = 3;
 
 /** Resolves to undefined for a plain time, and if the trigger does not come or this world cannot see it. */
 export async function awaitTrigger(round: RoundState, trigger: Trigger, random: Random): Promise<Firing | undefined> {
@@ -77,7 +79,8 @@ async function awaitActivity(
   });
   // A settled group would write nothing, and exchange only heartbeats.
   const leader = search.leaders.among(present);
-  for (let sent = 0; leader !== undefined && sent < trigger.nth / 3; sent++) load.send(leader, random);
+  for (let sent = 0; leader !== undefined && sent < Math.min(trigger.nth, maxRequests); sent++)
+    load.send(leader, random);
   return inTime(search, firing).finally(stop);
 }
 

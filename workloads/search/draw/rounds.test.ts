@@ -1,0 +1,69 @@
+import { expect, it } from 'vitest';
+import { createRandom } from '../../../harness/core/util/random.ts';
+import type { Abilities } from '../abilities.ts';
+import { drawRounds, drawTrial } from './rounds.ts';
+
+const least: Abilities = {
+  reactsWithinMs: 1000,
+  rate: 100,
+  hasBackgroundHooks: false,
+  triggers: ['time', 'acknowledgement'],
+  moves: ['leave', 'return', 'slow', 'send', 'silence'],
+  faults: [],
+  hasLastingFaults: false,
+  hasBackends: false,
+  electsLeader: false,
+  crashes: [],
+  damages: [],
+  hooks: [],
+};
+const most: Abilities = {
+  ...least,
+  hasBackgroundHooks: true,
+  triggers: [...least.triggers, 'leader', 'file', 'line', 'message'],
+  moves: [
+    ...least.moves,
+    'restart',
+    'restart-without',
+    'cut',
+    'hold',
+    'stall',
+    'hook',
+    'change-members',
+    'damage',
+    'crash-at-site',
+    'fault',
+  ],
+  faults: [{ kind: 'kill', choice: 0, restarts: true }],
+  electsLeader: true,
+  crashes: ['kill', 'power'],
+  damages: ['wipe'],
+  hooks: ['snapshot'],
+};
+
+const trialsOf = (abilities: Abilities) =>
+  Array.from({ length: 500 }, (_, seed) => drawTrial(abilities, createRandom(seed), 1000));
+
+it.each([
+  ['few', least],
+  ['all', most],
+])('draws everything that %s promises allow, and nothing else', (_, abilities) => {
+  const steps = trialsOf(abilities)
+    .flat()
+    .flatMap((round) => round.steps);
+  expect(new Set(steps.map(({ trigger }) => trigger.on))).toEqual(new Set(abilities.triggers));
+  expect(new Set(steps.map(({ move }) => move.do))).toEqual(new Set(abilities.moves));
+  const nemeses = steps.flatMap(({ move }) => ('by' in move ? move.by : []));
+  expect(new Set(nemeses)).toEqual(new Set(['partition', 'pause', ...abilities.crashes, ...abilities.damages]));
+});
+
+it('draws plain data, and mostly one round for a trial', () => {
+  const trials = trialsOf(most);
+  expect(JSON.parse(JSON.stringify(trials))).toStrictEqual(trials);
+  expect(trials.filter(({ length }) => length === 1).length).toBeGreaterThan(400);
+});
+
+it('goes on with load alone if no fault is allowed', () => {
+  const [, second, third] = drawRounds({ ...least, moves: ['return', 'silence'] }, createRandom(1), 1000);
+  expect([second?.kind, third?.kind]).toEqual(['load without faults', 'load without faults']);
+});
