@@ -46,7 +46,7 @@ if (
   throw new Error('`--against` takes no case, `--world`, `--timings` or `--workers`.');
 }
 const { world = 'sim', timings = world === 'sim' ? '10' : '3' } = values;
-const flags = ['--world', world, ...(values.workers === undefined ? [] : ['--workers', values.workers])];
+const workers = values.workers === undefined ? [] : ['--workers', values.workers];
 const names = positionals.length === 0 ? all : positionals;
 const project = build(library);
 
@@ -64,7 +64,7 @@ async function measureAll(seed: string): Promise<void> {
 
 /** Searches one case, and prints the result. Resolves to whether its mistake was found. */
 async function measure(name: string, seed: string): Promise<boolean> {
-  const words = ['run', 'service/generated', '--search', values.time, '--seed', seed, ...flags];
+  const words = ['run', 'service/generated', '--search', values.time, '--seed', seed, '--world', world, ...workers];
   const { scenario, log } = await runCommand({ project, name, words });
   const search = scenario?.search;
   const failure = search?.failures[0];
@@ -80,7 +80,7 @@ async function measure(name: string, seed: string): Promise<boolean> {
   const control = await runCommand({
     project,
     name: 'control',
-    words: ['replay', history, '--seeds', timings, ...flags],
+    words: ['replay', history, '--seeds', timings, '--world', world],
   });
   const outcome = control.scenario?.outcome ?? 'no result';
   if (outcome !== 'PASS') {

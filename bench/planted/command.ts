@@ -1,5 +1,5 @@
 /** Runs the built CLI on one case, and keeps its results and its output. */
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import type { SuiteResult } from '../../api/index.ts';
@@ -29,7 +29,7 @@ export async function runCommand({ project, name, words, cli = [process.execPath
   mkdirSync(folder, { recursive: true });
   const results = mkdtempSync(join(folder, `${name}-`));
   const [executable, ...first] = cli;
-  const { all } = await execa(executable, [...first, ...words, '--results', results], {
+  const { all } = await execa(executable, [...first, ...words, '--out', results], {
     cwd: project,
     env: { MUTANT: name, MARKERS: '0' },
     all: true,
@@ -37,7 +37,8 @@ export async function runCommand({ project, name, words, cli = [process.execPath
   });
   const log = `${results}.log`;
   writeFileSync(log, all ?? '');
-  const file = join(results, 'result.json');
+  // The run has a folder of its own, which is named by its date.
+  const file = join(results, readdirSync(results).find((entry) => /^\d/.test(entry)) ?? '', 'result.json');
   if (!existsSync(file)) return { scenario: undefined, log };
   const { findings, interrupted }: SuiteResult = JSON.parse(readFileSync(file, 'utf8'));
   if (interrupted) throw new Error('The run was interrupted.');

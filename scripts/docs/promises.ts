@@ -1,6 +1,7 @@
 /** A contract's options get their promises from schemas. The reference shows them as the plain members that an editor shows. */
 import { z } from 'zod';
 import { contracts } from '../../workloads/contracts/index.ts';
+import { minorityPromises } from '../../workloads/contracts/parts/minority.ts';
 import { diskPromises } from '../../workloads/contracts/parts/promises.ts';
 
 /** The last parent of an interface: `extends Stated<typeof fields> {`. Captures `fields`. */
@@ -16,13 +17,15 @@ const documentedField = /^( {2}\/\*\*.*?\*\/)\n {2}(\w+)/gms;
  */
 export const withPromisesAsMembers = (file: URL, code: string, codeOf: (name: string) => string): string =>
   code.replace(statedParent, (_, constant: string) => {
-    const schemas = constant === 'diskPromises' ? diskPromises : schemasOfContract(file);
+    const schemas = sharedSchemas[constant] ?? schemasOfContract(file);
     const fields = [...codeOf(constant).matchAll(documentedField)];
     const members = fields.map(([, comment, name = '']) => `${comment}\n  ${memberOf(name, schemas)};\n`);
     return ` {\n${members.join('')}`;
   });
 
 type Schemas = Readonly<Record<string, z.core.$ZodType>>;
+
+const sharedSchemas: Readonly<Record<string, Schemas>> = { diskPromises, minorityPromises };
 
 function schemasOfContract({ pathname }: URL): Schemas {
   const contract = [...contracts.values()].find(({ mechanism }) => pathname.endsWith(`/${mechanism}/options.ts`));

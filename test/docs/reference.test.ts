@@ -14,6 +14,7 @@ import { fromRoot } from '../../scripts/docs/source.ts';
 import { systems } from '../../targets/systems/index.ts';
 import { untestedSystems } from '../../targets/systems/untested/index.ts';
 import { contracts } from '../../workloads/contracts/index.ts';
+import { minorityPromises } from '../../workloads/contracts/parts/minority.ts';
 import { diskPromises } from '../../workloads/contracts/parts/promises.ts';
 import { workloads } from '../../workloads/index.ts';
 import { planOf } from '../../workloads/lib/drive.fixture.ts';
@@ -24,7 +25,8 @@ it.each(Object.entries(pages))('%s is up to date (if not, run `npm run docs`)', 
 
 it.each([...contracts.values()])('the built types of $mechanism document each promise', ({ mechanism, promises }) => {
   const undocumented = Object.keys(promises.shape).filter((name) => {
-    const module = name in diskPromises ? 'parts/promises' : `${mechanism}/options`;
+    const shared = Object.entries({ 'parts/promises': diskPromises, 'parts/minority': minorityPromises });
+    const module = shared.find(([, fields]) => name in fields)?.[0] ?? `${mechanism}/options`;
     return !readFileSync(fromRoot(`dist/workloads/contracts/${module}.d.ts`), 'utf8').includes(`*/\n    ${name}:`);
   });
   expect(undocumented).toEqual([]);
