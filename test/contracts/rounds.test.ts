@@ -45,7 +45,7 @@ const roundOf = (ending: Ending, ...steps: [Trigger, Role, Move][]): Round => ({
 });
 const play = (round: Round, functions = {}, hooks = {}) =>
   run({ isTrial: true, rounds: [round] }, functions, undefined, hooks);
-const storyOf = ({ history }: FullRunResult) =>
+const sentencesOf = ({ history }: FullRunResult) =>
   history.events.filter(({ name }) => name === stepNote).map(({ data }) => data);
 const swap: Move = { do: 'leave', by: 'partition', othersReturn: true };
 const served: Trigger = { on: 'acknowledgement' };
@@ -54,7 +54,7 @@ describe('written steps', () => {
   it('cut off each new leader, without a request in between', async () => {
     const result = await play(roundOf('read', [{ on: 'leader' }, 'leader', swap], [{ on: 'leader' }, 'leader', swap]));
     const [first, second] = faultsOf(result.history);
-    expect(storyOf(result)[1]).toBe(
+    expect(sentencesOf(result)[1]).toBe(
       `As soon as ${second?.nodes} leads, the leader ${second?.nodes} is cut off, and ${first?.nodes} returns.`,
     );
     expect(
@@ -101,7 +101,7 @@ describe('written steps', () => {
       {},
       { leave: refuse, join: refuse },
     );
-    expect(storyOf(result)).toContainEqual(expect.stringContaining('is cut off until the others acknowledge'));
+    expect(sentencesOf(result)).toContainEqual(expect.stringContaining('is cut off until the others acknowledge'));
     expect(result.anomalies).toEqual([]);
   });
 });

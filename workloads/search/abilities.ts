@@ -19,6 +19,7 @@ export interface Abilities {
   readonly faults: readonly { readonly kind: string; readonly choice: number; readonly restarts: boolean }[];
   readonly hasLastingFaults: boolean;
   readonly hasBackends: boolean;
+  readonly isReplicated: boolean;
   readonly electsLeader: boolean;
   /** The nemeses that may crash a replica, and those that may damage its files. */
   readonly crashes: readonly string[];
@@ -63,6 +64,7 @@ export function abilitiesOf(controls: StepControls, generation: Generation): Abi
     ),
     hasLastingFaults: generation.hasLastingFaults === true,
     hasBackends: (generation.backends ?? []).length > 0,
+    isReplicated,
     electsLeader: replicas?.electsLeader === true,
     crashes,
     damages,

@@ -16,7 +16,7 @@ export interface RoundSchedule {
 }
 
 /** Every write of the burst is read at each replica, and bugs between replicas need faults more than volume. */
-const longestBurst = { usual: seconds(120), replicated: seconds(2) };
+const longestBurst = { usual: seconds(120), replicated: seconds(1) };
 /** The default length of a run, if that is more than its scenario's. */
 const defaultLength = { replicated: seconds(90), withBackends: seconds(80) };
 /** For how long `--episode` repeats a round, unless `--duration` is given. */
@@ -25,7 +25,7 @@ const repetitionTime = seconds(600);
 export function scheduleRounds(controls: StepControls, abilities: Abilities): RoundSchedule {
   const { now, rounds: stored, faultRandom } = controls;
   const { duration: given, episode: repeated, isTrial, continuation } = controls.soFar().header.changed ?? {};
-  const isReplicated = abilities.moves.includes('leave');
+  const { isReplicated } = abilities;
   const burstMs =
     Math.min(burst.shareOfRun * controls.duration, isReplicated ? longestBurst.replicated : longestBurst.usual) / 1e6;
   const random = faultRandom.split('rounds');

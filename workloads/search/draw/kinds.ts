@@ -11,7 +11,7 @@ export interface RoundKind {
   readonly weight: number;
   /** Its share of the short trials, and its number of rounds in one. */
   readonly trials: { readonly weight: number; readonly rounds: number };
-  /** The rates of its load, as multiples of the usual one. */
+  /** The rates of its load on replicas, as multiples of the usual one. Any other service gets the usual rate. */
   readonly rates: readonly number[];
   /** The share of its rounds with hooks in the background. */
   readonly hookShare: number;
@@ -34,11 +34,17 @@ const sometimes = ({ random }: Palette, share: number, ...drafts: Draft[]): Draf
 const slowLinks = ({ between }: Palette): Draft =>
   after(0, 'all', { do: 'slow', byMs: Math.ceil(between(1 / 50, 1 / 20)) });
 
+/** What is wrong only on a disk shows after a restart. */
+const restartOfAll = ({ abilities, random }: Palette): Draft[] =>
+  abilities.crashes.length === 0
+    ? []
+    : [allReturn(0), onceServed(0, 'all', { do: 'restart', by: random.pick(abilities.crashes) })];
+
 export const singleFaults: RoundKind = {
   name: 'single faults',
   weight: 4,
   trials: { weight: 2, rounds: 2 },
-  rates: [1],
+  rates: [0.1, 0.3, 1],
   hookShare: 0.75,
   endings: ['read'],
   isPossible: ({ moves }) => moves.includes('fault'),
@@ -64,7 +70,7 @@ const mixedFaults: RoundKind = {
   name: 'mixed faults',
   weight: 5,
   trials: { weight: 48, rounds: 1 },
-  rates: [0, 0, 0, 0.03, 0.1, 0.5],
+  rates: [0, 0, 0, 0, 0.03, 0.1, 0.4],
   hookShare: 0.15,
   endings: ['each-leads', 'each-leads', 'each-leaves'],
   isPossible: ({ moves }) => moves.includes('leave'),
@@ -72,6 +78,7 @@ const mixedFaults: RoundKind = {
     ...sometimes(palette, 0.3, slowLinks(palette)),
     after(0, 'leader', requests(palette.random)),
     ...repeat(palette.random.int(3, 8), () => [palette.anyStep(), ...palette.followUps()]),
+    ...sometimes(palette, 0.15, ...restartOfAll(palette)),
   ],
 };
 
@@ -127,7 +134,7 @@ const crashesAtSites: RoundKind = {
   name: 'crashes at file operations',
   weight: 7,
   trials: { weight: 1, rounds: 5 },
-  rates: [1],
+  rates: [0.2, 0.2, 1],
   hookShare: 0,
   endings: ['read'],
   isPossible: ({ moves }) => moves.includes('crash-at-site'),

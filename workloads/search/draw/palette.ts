@@ -30,16 +30,16 @@ const triggerWeights: Weights<Trigger['on']> = { acknowledgement: 6, leader: 5, 
 const roleWeights: Weights<Role> = { leader: 6, cause: 2, follower: 1, any: 1, 'last-returned': 1 };
 /** These come between the outages. */
 const moveWeights = {
-  stall: 3,
+  stall: 4,
   'restart-without': 2,
   hook: 2,
   send: 2,
-  restart: 1,
+  restart: 2,
   return: 1,
   cut: 1,
   hold: 1,
   silence: 1,
-  'change-members': 1,
+  'change-members': 2,
 } satisfies Weights<Move['do']>;
 
 const shares = {
@@ -102,9 +102,9 @@ export function drawPalette(abilities: Abilities, random: Random): Palette {
   return palette;
 }
 
-export const requests = (random: Random): Move => ({
+export const requests = (random: Random, what: 'requests' | 'reads' = 'requests'): Move => ({
   do: 'send',
-  what: 'requests',
+  what,
   count: random.int(1, mostRequests),
 });
 
@@ -137,7 +137,7 @@ function drawMove(palette: Palette, name: keyof typeof moveWeights): Pick<Step, 
     case 'hook':
       return { role: random.pick<Role>(['leader', anyRole]), move: anyHook(palette) };
     case 'send':
-      return { role: 'leader', move: requests(random) };
+      return { role: 'leader', move: requests(random, random.pick(['requests', 'reads'] as const)) };
     case 'change-members':
       return { role: 'leader', move: { do: name } };
     case 'hold':

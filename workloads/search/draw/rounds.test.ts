@@ -12,6 +12,7 @@ const least: Abilities = {
   faults: [],
   hasLastingFaults: false,
   hasBackends: false,
+  isReplicated: true,
   electsLeader: false,
   crashes: [],
   damages: [],

@@ -57,7 +57,7 @@ function createDrawer(given: Abilities, random: Random): (kind: RoundKind) => Ro
     return {
       kind: kind.name,
       stream: drawStream(random),
-      rate: Math.ceil(random.pick(kind.rates) * abilities.rate),
+      rate: abilities.isReplicated ? Math.ceil(random.pick(kind.rates) * abilities.rate) : abilities.rate,
       ...drawHooks(abilities, random, kind.hookShare),
       steps: drafts.map((draft) => ({ stream: drawStream(random), ...draft })),
       ending: abilities.electsLeader ? random.pick(kind.endings) : 'read',

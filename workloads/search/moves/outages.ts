@@ -13,7 +13,7 @@ import {
   replicaNodes,
   without,
 } from '../play/state.ts';
-import { describeEnds, describeLeaving, inWords } from '../play/words.ts';
+import { describeEnds, describeLeaving } from '../play/words.ts';
 
 /** The share of partitions that leave a node its own minority, if there are enough nodes for that. */
 const withCompanionsShare = 0.4;
@@ -65,7 +65,7 @@ export async function restartWithout(context: MoveContext, move: MoveOf<'restart
   const by = allowedWay(context, move.by);
   const nodes = replicaNodes(search).filter((node) => canLeave(round, node, by));
   if (last === undefined || !nodes.includes(last) || !isCrash(by)) return;
-  tell(`${describeLeaving(search, nodes, by)}, and all nodes but ${last} return`);
+  tell(`${describeLeaving(search, nodes, by)}, and all but ${last} return`);
   const crashes = await takeAway(round, nodes, by);
   const staying = crashes.find((crash) => crash.nodes.includes(last));
   await endDisruptions(
@@ -92,8 +92,7 @@ async function beginOutage(
   const fault = await search.tryInject(nemesis, options);
   if (fault === undefined) return [];
   if (nemesis !== 'partition') nodes.forEach(search.leaders.forget);
-  const end = `${inWords(nodes)} ${nodes.length === 1 ? 'returns' : 'return'}`;
-  const outage: Disruption = { kind: 'outage', nemesis, nodes, end, heal: fault.heal };
+  const outage: Disruption = { kind: 'outage', nemesis, nodes, heal: fault.heal };
   disruptions.add(outage);
   return [outage];
 }

@@ -7,8 +7,8 @@ export interface Disruption {
   readonly kind: 'outage' | 'links' | 'own';
   readonly nemesis: string;
   readonly nodes: readonly NodeId[];
-  /** Says that it ends: "n1 returns". */
-  readonly end: string;
+  /** Says that it ends. Default: that its nodes return. */
+  readonly end?: string;
   heal(): Promise<void>;
 }
 

@@ -8,7 +8,7 @@ import { rejoin } from '../moves/members.ts';
 import { cutOff } from '../moves/outages.ts';
 import { makeLead } from './handover.ts';
 import { haveAnswersDiffered, readAt, readServingNodes, servesReads } from './reading.ts';
-import { awaitWrite, insistOnWrite, tryWrite } from './serving.ts';
+import { awaitWrite, awaitWriteAndAskAbsent, insistOnWrite, tryWrite } from './serving.ts';
 import { presentNodes, type RoundState, replicaNodes, without } from './state.ts';
 import { describeEnds, describeLeaving } from './words.ts';
 
@@ -44,7 +44,7 @@ export async function endRound(round: RoundState, ending: Ending, start: Nanos, 
 /** The nodes that are left first get their time to go on without the others. */
 async function healAll(round: RoundState): Promise<void> {
   const { search, disruptions, load } = round;
-  const write = disruptions.away.length > 0 ? await awaitWrite(round) : undefined;
+  const write = disruptions.away.length > 0 ? await awaitWriteAndAskAbsent(round) : undefined;
   const { active } = disruptions;
   const moment = write === undefined ? 'At the end,' : `When ${write.node} has acknowledged a write,`;
   if (active.length > 0) search.note(stepNote, `${moment} ${describeEnds(active)}.`);

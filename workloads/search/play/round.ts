@@ -69,7 +69,7 @@ async function playStep(round: RoundState, step: Step): Promise<boolean> {
 
 function describeMoment(firing: Firing | undefined, wait: Nanos): string {
   const isAtOnce = wait < milliseconds(0.1);
-  if (firing === undefined) return isAtOnce ? 'At once,' : `After ${formatDuration(wait)},`;
+  if (firing === undefined) return isAtOnce ? 'Now' : `After ${formatDuration(wait)},`;
   return isAtOnce ? `As soon as ${firing.clause},` : `${formatDuration(wait)} after ${firing.clause},`;
 }
 

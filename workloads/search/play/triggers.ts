@@ -4,7 +4,7 @@ import type { NodeActivity } from '../../../harness/core/faults/activity.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { Trigger } from '../../../harness/core/search/round.ts';
 import type { Random } from '../../../harness/core/util/random.ts';
-import { awaitWrite } from './serving.ts';
+import { awaitWriteAndAskAbsent } from './serving.ts';
 import { majorityOf, presentNodes, type RoundState, type Search } from './state.ts';
 
 export interface Firing {
@@ -28,7 +28,7 @@ export async function awaitTrigger(round: RoundState, trigger: Trigger, random: 
     case 'time':
       return undefined;
     case 'acknowledgement': {
-      const write = await awaitWrite(round);
+      const write = await awaitWriteAndAskAbsent(round);
       return write && { node: write.node, clause: `${write.node} acknowledges a write` };
     }
     case 'leader': {

@@ -5,11 +5,12 @@ import type { Disruption } from './disruptions.ts';
 import type { Search } from './state.ts';
 
 /** "a, b and c" */
-export const inWords = (items: readonly string[]): string =>
+const inWords = (items: readonly string[]): string =>
   items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
 
 /** "the leader n1 and n2" */
-export function nameOf({ leaders }: Search, nodes: readonly NodeId[]): string {
+export function nameOf({ leaders, cluster }: Search, nodes: readonly NodeId[]): string {
+  if (nodes.length > 1 && nodes.length === cluster.nodes.length) return 'all nodes';
   const leader = leaders.among(nodes);
   return inWords(nodes.toSorted().map((node) => (node === leader ? `the leader ${node}` : node)));
 }
@@ -26,5 +27,9 @@ const verbs: Readonly<Record<string, readonly [string, string]>> = {
 export const describeLeaving = (search: Search, nodes: readonly NodeId[], nemesis: string): string =>
   `${nameOf(search, nodes)} ${verbs[nemesis]?.[nodes.length === 1 ? 0 : 1] ?? `left by ${nemesis}`}`;
 
-export const describeEnds = (disruptions: readonly Disruption[]): string =>
-  inWords([...new Set(disruptions.map(({ end }) => end))]);
+/** "n1 and n2 return, and n3 gets the old messages" */
+export function describeEnds(disruptions: readonly Disruption[]): string {
+  const nodes = [...new Set(disruptions.filter(({ end }) => end === undefined).flatMap((one) => one.nodes))].sort();
+  const returns = nodes.length === 0 ? [] : [`${inWords(nodes)} ${nodes.length === 1 ? 'returns' : 'return'}`];
+  return [...returns, ...disruptions.flatMap(({ end }) => end ?? [])].join(', and ');
+}
