@@ -83,15 +83,18 @@ export async function awaitWrite(round: RoundState): Promise<Operation | undefin
   return write ?? search.giveUp(`${members.join(', ')} acknowledged no write within ${formatDuration(limit)}`);
 }
 
-export /** The same, and then asks the nodes that are away for that write. One that still believes that it leads may answer without it. */
+/** The same, and then asks the nodes that are away for that write. One that still believes that it leads may answer without it. */
 export async function awaitWriteAndAskAbsent(round: RoundState): Promise<Operation | undefined> {
   const { search, disruptions, load } = round;
   const { replicas } = search.generation;
   const write = await awaitWrite(round);
   if (write === undefined || !replicas?.electsLeader) return write;
-  const running = disruptions.active.filter(({ nemesis }) => nemesis === 'partition' || nemesis === 'pause').flatMap(({ nodes }) => nodes);
-  for (const node of replicas.readers.filter((reader) => running.includes(reader))) load.track(replicas.readNewest(node));
+  const running = disruptions.active
+    .filter(({ nemesis }) => nemesis === 'partition' || nemesis === 'pause')
+    .flatMap(({ nodes }) => nodes);
+  for (const node of replicas.readers.filter((reader) => running.includes(reader)))
+    load.track(replicas.readNewest(node));
   return write;
 }
 
-const hasExited = ({ soFar }: Search, node: NodeId): boolean => lastChangeOf(soFar(), node)?.kind === 'crashed';
+export const hasExited = ({ soFar }: Search, node: NodeId): boolean => lastChangeOf(soFar(), node)?.kind === 'crashed';
