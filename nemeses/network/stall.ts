@@ -8,6 +8,9 @@
  * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
  * - `role`: Only pick nodes with this role. Default: any role.
  * - `patienceMs`: How long to wait for a primary, in milliseconds. Default: 2,000.
+ *
+ * @example
+ * { nemesis: 'stall', lasts: '5s', options: { spare: 'primary' } }
  */
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import { selectionOptions, selectNodes, validateTarget } from '../select-nodes.ts';

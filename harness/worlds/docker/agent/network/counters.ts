@@ -5,7 +5,7 @@
  * idle pooled connection does not. Clients and a container's own health check do not come from another container, and probes have
  * their own port.
  */
-import { execa } from 'execa';
+
 import type { LinkTraffic } from '../../../../core/faults/cluster.ts';
 import type { NodeId } from '../../../../core/model/types.ts';
 import type { AgentContext, RunningNode } from '../context.ts';
@@ -13,6 +13,7 @@ import { createLane } from '../lane.ts';
 import { isGone, stateOf } from '../processes.ts';
 import { findCallers } from './connections.ts';
 import { probePort } from './probe.ts';
+import { inNamespace } from './shells.ts';
 
 export interface Counters {
   /** Starts counting in a new namespace. Call it after the fault rules are hooked, so that dropped packets are counted too. */
@@ -66,15 +67,15 @@ export function createCounters({ run, running, containers }: AgentContext): Coun
     const readOne = async ({ id, pid, address }: RunningNode): Promise<void> => {
       const namespace = namespaces.get(id);
       if (namespace?.pid !== pid) return;
-      const { stdout, failed } = await inNamespace(pid, ['iptables-save', '-c', '-t', 'filter']);
+      const { output, failed } = await inNamespace(pid, ['iptables-save', '-c', '-t', 'filter']);
       if (failed) return;
-      const counts = parseCounters(run, stdout);
+      const counts = parseCounters(run, output);
       for (const [key, count] of counts) {
         increases.set(key, Math.max(increases.get(key) ?? 0, count - (namespace.last.get(key) ?? 0)));
       }
+      // Connection pools are often filled before counting starts, so their SYN packets are missed. The search is slow.
+      if (namespace.last.size === 0) for (const caller of findCallers(pid)) calls.add(`${caller} ${address}`);
       namespace.last = counts;
-      // Connection pools are often filled before counting starts, so their SYN packets are missed.
-      for (const caller of findCallers(pid)) calls.add(`${caller} ${address}`);
     };
     await Promise.all((await running([...namespaces.keys()])).map(readOne));
     if (hasBegun) for (const [key, increase] of increases) totals.set(key, (totals.get(key) ?? 0) + increase);
@@ -107,6 +108,3 @@ export function createCounters({ run, running, containers }: AgentContext): Coun
     },
   };
 }
-
-const inNamespace = (pid: number, command: readonly string[], input = '') =>
-  execa('nsenter', ['-t', String(pid), '-n', ...command], { input, reject: false });

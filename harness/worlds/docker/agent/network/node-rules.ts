@@ -1,11 +1,12 @@
 /** Gives each node the rules and the queue daemon that the active network leases add up to. */
-import { execa } from 'execa';
+
 import type { Nanos, NodeId } from '../../../../core/model/types.ts';
 import type { AgentContext, RunningNode } from '../context.ts';
 import { isGone, stateOf, unlessGone } from '../processes.ts';
 import { type Counters, createCounters } from './counters.ts';
 import { hookChains, hookDuplication, type PeerRules, rulesFor } from './firewall.ts';
 import { type QueueDaemon, startQueue } from './queue.ts';
+import { inNamespace } from './shells.ts';
 import type { Stalls } from './stalls.ts';
 import type { TrafficTotals } from './traffic-totals.ts';
 
@@ -48,7 +49,7 @@ export function createNodeRules(context: AgentContext, totals: TrafficTotals, st
     daemons.delete(id);
     const released = (await known?.daemon.stop()) ?? 0;
     if (policy !== undefined && node !== undefined) {
-      const daemon = await startQueue(['nsenter', ...inNet(node.pid)], policy);
+      const daemon = await startQueue(['nsenter', '-t', String(node.pid), '-n'], policy);
       daemons.set(id, { pid: node.pid, daemon });
     }
     return released;
@@ -59,10 +60,8 @@ export function createNodeRules(context: AgentContext, totals: TrafficTotals, st
     const containers = context.containers();
     if (installedFor.get(id) !== pid) doubled.delete(id);
     if (!doubled.has(id) && Object.keys(containers).some((to) => totals.of(id, to).twice > 0)) {
-      await execa('nsenter', [...inNet(pid), 'iptables', '-w', '-t', 'mangle', '-N', `PP-${run}-TWICE`], {
-        reject: false,
-      });
-      await execa('nsenter', [...inNet(pid), 'sh', '-c', hookDuplication(run)], { reject: false });
+      await inNamespace(pid, ['iptables', '-w', '-t', 'mangle', '-N', `PP-${run}-TWICE`]);
+      await inNamespace(pid, ['sh', '-c', hookDuplication(run)]);
       doubled.add(id);
     }
     const policy = daemons.has(id) ? (totals.queueOf(id) ?? []) : [];
@@ -76,15 +75,12 @@ export function createNodeRules(context: AgentContext, totals: TrafficTotals, st
     });
     const input = rulesFor(id, totals.drops(), containers, run, rulesOf, stalls.connectionsOf(node));
     if (installedFor.get(id) === pid && lastInput.get(id) === input) return;
-    const { failed, message } = await execa('nsenter', [...inNet(pid), 'iptables-restore', '-w', '--noflush'], {
-      input,
-      reject: false,
-    });
+    const { failed, output } = await inNamespace(pid, ['iptables-restore', '-w', '--noflush'], input);
     // A node that has just exited needs no rules.
-    if (failed && !isGone(stateOf(pid))) throw new Error(message);
+    if (failed && !isGone(stateOf(pid))) throw new Error(`the rules of ${id} were not installed: ${output}`);
     // A new namespace must first route its packets through the run's chains.
     if (installedFor.get(id) !== pid) {
-      await hook(run, pid);
+      await inNamespace(pid, ['sh', '-c', hookChains(run)]);
       if (isWatching) await counters.install(node);
     }
     installedFor.set(id, pid);
@@ -126,8 +122,3 @@ export function createNodeRules(context: AgentContext, totals: TrafficTotals, st
     },
   };
 }
-
-const hook = (run: string, pid: number) =>
-  execa('nsenter', [...inNet(pid), 'sh', '-c', hookChains(run)], { reject: false });
-
-const inNet = (pid: number): string[] => ['-t', String(pid), '-n'];
