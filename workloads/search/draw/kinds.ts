@@ -77,7 +77,7 @@ const mixedFaults: RoundKind = {
   draw: (palette) => [
     ...sometimes(palette, 0.3, slowLinks(palette)),
     after(0, 'leader', requests(palette.random)),
-    ...repeat(palette.random.int(3, 8), () => [palette.anyStep(), ...palette.followUps()]),
+    ...repeat(palette.random.int(3, 6), palette.anySteps),
     ...sometimes(palette, 0.15, ...restartOfAll(palette)),
   ],
 };

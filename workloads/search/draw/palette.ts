@@ -21,7 +21,8 @@ export interface Palette {
   between(least: number, most: number): number;
   /** The nemesis by which a node leaves. */
   way(): string;
-  anyStep(): Draft;
+  /** Any step with its follow-ups. An outage often comes several times in a row, as when each new leader is lost in the same way. */
+  anySteps(): Draft[];
   /** What happens at a node just after a step has hit it: mostly requests or hooks that it can no longer finish. */
   followUps(): Draft[];
 }
@@ -47,9 +48,10 @@ const shares = {
   onlyPartitions: 0.6,
   outages: 0.6,
   othersReturn: 0.85,
-  atOnce: 0.5,
+  atOnce: 0.35,
 };
 const mostRequests = 16;
+const repetitions = [1, 1, 1, 3, 4];
 
 export const after = (delayMs: number, role: Role, move: Move): Draft => ({
   trigger: { on: 'time' },
@@ -67,7 +69,6 @@ export function drawPalette(abilities: Abilities, random: Random): Palette {
   const triggers = fewOf(random, triggerWeights, (on) => abilities.triggers.includes(on));
   const roles = fewOf(random, roleWeights);
   const moves = fewOf(random, moveWeights, (move) => abilities.moves.includes(move));
-  const outageShare = random.pick([shares.outages, shares.outages, 1]);
   const otherWays = random.chance(shares.onlyPartitions) ? [] : someOf(random, ['pause', ...abilities.crashes]);
   const ways = ['partition', ...otherWays];
   const followUpShares = {
@@ -83,13 +84,17 @@ export function drawPalette(abilities: Abilities, random: Random): Palette {
     upTo: (reactions) => timeUpTo(random, 10 * inMs(reactions)) / 10,
     between: (least, most) => inMs(least + (most - least) * random.unit()),
     way: () => random.pick(ways),
-    anyStep() {
+    anySteps() {
       const trigger = drawTrigger(random, random.pick(triggers));
-      const lag = random.chance(shares.atOnce) ? 0 : palette.upTo(0.1);
-      const delayMs = trigger.on === 'time' ? palette.upTo(4) : lag;
-      if (!random.chance(outageShare)) return { trigger, delayMs, ...drawMove(palette, random.pick(moves)) };
+      const withFollowUps = (action: Pick<Step, 'role' | 'move'>): Draft[] => [
+        { trigger, delayMs: drawDelay(palette, trigger), ...action },
+        ...palette.followUps(),
+      ];
+      if (!random.chance(shares.outages)) return withFollowUps(drawMove(palette, random.pick(moves)));
+      const role = random.pick(roles);
       const move: Move = { do: 'leave', by: palette.way(), othersReturn: random.chance(shares.othersReturn) };
-      return { trigger, delayMs, role: random.pick(roles), move };
+      const times = move.othersReturn ? random.pick(repetitions) : 1;
+      return Array.from({ length: times }, () => withFollowUps({ role, move })).flat();
     },
     followUps() {
       const drafts: Draft[] = [];
@@ -115,6 +120,11 @@ function drawTrigger(random: Random, on: Trigger['on']): Trigger {
   if (on !== 'file') return { on };
   const calls = random.pick<SiteCall[]>([['sync'], ['sync'], ['write'], ['create', 'rename', 'remove', 'truncate']]);
   return { on, calls, nth: random.int(1, calls.length === 1 ? 12 : 3) };
+}
+
+function drawDelay({ random, upTo }: Palette, trigger: Trigger): number {
+  if (trigger.on === 'time') return upTo(4);
+  return random.chance(shares.atOnce) ? 0 : upTo(0.25);
 }
 
 function drawMove(palette: Palette, name: keyof typeof moveWeights): Pick<Step, 'role' | 'move'> {
