@@ -50,7 +50,7 @@ export function createReplayCheck(options: ReplayCheckOptions): ReplayCheck {
       const all =
         stored === undefined
           ? findings.map((finding) => differences(finding.provenance ?? {}, provenance ?? header))
-          : [differences(stored.header, header)];
+          : [differences(comparable(stored.header, header), comparable(header, stored.header))];
       if (all.every((list) => list.length > 0)) report(all[0] ?? []);
     },
     end(run) {
@@ -65,6 +65,12 @@ export function createReplayCheck(options: ReplayCheckOptions): ReplayCheck {
     },
   };
 }
+
+/** Only a header from containers has the variables that the config file reads, so their absence in the simulator is no difference. */
+const comparable = (header: HistoryHeader, other: HistoryHeader): Provenance =>
+  header.world === 'sim' && other.world !== 'sim'
+    ? { ...header, variables: { ...other.variables, ...header.variables } }
+    : header;
 
 /** True as well if no comparable run was recorded. */
 function hasRecordedHash(

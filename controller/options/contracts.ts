@@ -130,7 +130,9 @@ export function scenarioList(chosen: readonly SelectedPattern[], settings: Setti
   const hasEpisodes = chosen.some(({ pattern }) =>
     pattern.controls?.some(({ scenario }) => scenario.steps?.hasEpisodes),
   );
-  if (hasEpisodes && settings.duration === undefined) {
+  if (settings.search !== undefined && chosen.some(({ pattern }) => pattern.controls?.some(isOpenEnded))) {
+    lines.push(`With --search, \`generated\` takes ${formatDuration(settings.search)} instead.`);
+  } else if (hasEpisodes && settings.duration === undefined) {
     lines.push('`generated` can take a few minutes, because it goes on until it has had each kind of round.');
   }
   return `${lines.join('\n')}\n`;

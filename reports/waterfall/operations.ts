@@ -34,7 +34,13 @@ export function chooseOperations({ operations: all, endedAt }: History, anomaly:
     const isAboutTotal = anomaly.at === endedAt;
     return { operations: cited, wrong: isAboutTotal ? [] : wrongAmong(cited, anomaly), single: [] };
   }
-  const chosen = new Set([...cited, ...cited.flatMap((one) => explaining(one, cited, all)), ...between(cited, all)]);
+  // A write that was refused has changed nothing, and so explains nothing.
+  const others = all.filter((one) => one.completion.type !== 'fail' || !(isWrite(one) || one.action === 'cas'));
+  const chosen = new Set([
+    ...cited,
+    ...cited.flatMap((one) => explaining(one, cited, others)),
+    ...between(cited, others),
+  ]);
   const operations = all.filter((one) => chosen.has(one));
   // A call has no values.
   const single = operations.filter(({ action }) => action !== 'call');
@@ -96,9 +102,7 @@ function explaining(
 function between(cited: readonly Operation[], all: readonly Operation[]): readonly Operation[] {
   const keys = new Set(cited.map(({ key }) => key));
   const end = Math.max(...cited.map(({ calledAt, returnedAt = calledAt }) => returnedAt));
-  // A write that was refused has changed nothing.
-  const effective = all.filter((one) => one.completion.type !== 'fail' || !(isWrite(one) || one.action === 'cas'));
-  const untilEnd = effective.filter(
+  const untilEnd = all.filter(
     ({ key, input, calledAt }) => key !== undefined && input !== null && keys.has(key) && calledAt < end,
   );
   const during = untilEnd.filter(({ index }) => index >= (cited[0]?.index ?? 0));

@@ -40,12 +40,13 @@ export function reproductionOf(
   ].map(visible);
 }
 
-/** Finds when the violation showed. For a lost write, that is the read which missed it. */
+/** Finds when the violation showed. For a lost write, that is the read which missed it, and for an outage its last request. */
 export function seenAt({ operations, endedAt }: History, anomaly: Anomaly): Nanos {
   const { at = endedAt, counterexample } = anomaly;
   if (counterexample !== undefined) return at;
-  const answered = anomaly.operations.flatMap((index) => operations[index] ?? []).filter(isOk);
-  return answered.reduce((latest, { returnedAt = 0 }) => Math.max(latest, returnedAt), at);
+  const proof = anomaly.operations.flatMap((index) => operations[index] ?? []);
+  const times = proof.map((one) => (isOk(one) ? (one.returnedAt ?? one.calledAt) : one.calledAt));
+  return times.reduce((latest, time) => Math.max(latest, time), at);
 }
 
 function titleOf({ number, round: { kind, rate, hooksEveryMs } }: PlayedRound): string {

@@ -9,7 +9,7 @@ import { groupsOf } from '../../core/util/groups.ts';
 import { seedText } from '../../core/util/random.ts';
 import { type Circumstances, type Conclusion, idOf, outcomeOfError, worstOf } from '../results/conclude.ts';
 
-/** Keeps the first of each failure, with the count of all. Known ones come last, and never stand for a new one. */
+/** Keeps the first of each failure, or a shrunk one, with the count of all. Known ones come last, and never stand for a new one. */
 export function distinctAmong(
   failures: readonly DistinctFailure[],
   known: readonly KnownViolation[] | undefined,
@@ -17,7 +17,7 @@ export function distinctAmong(
   const isKnown = ({ run }: DistinctFailure): number => Number(unacceptedIn(run, known).length === 0);
   const sorted = failures.toSorted((a, b) => isKnown(a) - isKnown(b) || a.foundAfterMs - b.foundAfterMs);
   return groupsOf(sorted, (failure) => `${failure.anomaly} ${isKnown(failure)}`).map((same) => ({
-    ...same[0],
+    ...(same.find(({ shrunk }) => shrunk !== undefined) ?? same[0]),
     trials: same.reduce((sum, { trials }) => sum + trials, 0),
   }));
 }

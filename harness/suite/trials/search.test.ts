@@ -1,0 +1,118 @@
+import { expect, test } from 'vitest';
+import { seconds } from '../../core/model/define.ts';
+import type { RunResult, Search, Shard } from '../../core/model/finding.ts';
+import { invalid } from '../../core/model/verdict.ts';
+import { noTrials, type TrialTotals } from '../../core/search/trials.ts';
+import type { SimOptions } from '../runners/session.ts';
+import { concludeSearch, mergeSearches } from './results.ts';
+import { searchByTrials, type TrialRunner } from './search.ts';
+
+type Draft = Partial<TrialTotals> & { readonly anomalies?: readonly string[] };
+
+const job = {
+  test: { expectation: 'pass', scenario: { steps: { hasEpisodes: true, nemeses: ['kill'] } } },
+  baseSeed: 10,
+  known: [{ anomaly: 'split-brain' }],
+  signal: new AbortController().signal,
+  errors: [],
+  searching() {},
+  announce() {},
+} as unknown as SimOptions;
+
+/** Searches until the drafts are used up. */
+async function searchOf(drafts: readonly Draft[], keepGoing = false, shard?: Shard) {
+  const stored = new Set<number>();
+  const left = [...drafts];
+  const runner: TrialRunner = {
+    width: 1,
+    shortestTrial: 0,
+    async perform({ seed }) {
+      const draft = left.shift();
+      if (draft === undefined) return undefined;
+      const { anomalies = [], ...totals } = draft;
+      const verdicts = anomalies.map((name) => invalid('rule', [{ name, because: name, operations: [] }], name));
+      const valid = anomalies.length > 0 ? 'invalid' : totals.inconclusive ? 'unknown' : 'valid';
+      const run: RunResult = {
+        seed,
+        valid,
+        verdicts,
+        anomalies,
+        variant: {},
+        operations: 60,
+        faults: 1,
+        doubts: [],
+        milliseconds: 1,
+      };
+      stored.add(seed);
+      return {
+        run,
+        totals: {
+          ...noTrials,
+          trials: 1,
+          failed: Number(valid === 'invalid'),
+          successes: 60,
+          nemeses: ['kill'],
+          ...totals,
+        },
+      };
+    },
+    keep: async (run) => run,
+    discard: ({ seed }) => stored.delete(seed),
+  };
+  const runs = await searchByTrials(runner, job, { kind: 'timed', time: seconds(3600), keepGoing }, shard);
+  const search = runs.search as Search;
+  return { search, stored: [...stored], ...concludeSearch(job.test, search, runs.shown, runs) };
+}
+
+const listOf = (search: Search | undefined) =>
+  search?.failures.map(({ anomaly, trials, run }) => [anomaly, trials, run.seed]);
+const stale = { anomalies: ['stale-read'] };
+const failing = [{}, { anomalies: ['split-brain'] }, stale, { anomalies: ['stale-read', 'lost-write'] }, stale];
+
+test('a search goes on after a known failure, and ends at a new one', async () => {
+  const { search, outcome } = await searchOf(failing);
+  expect([outcome, search.trials]).toEqual(['FAIL', 3]);
+  expect(listOf(search)).toEqual([
+    ['stale-read', 1, 12],
+    ['split-brain', 1, 11],
+  ]);
+});
+
+test('with `keepGoing`, each distinct failure is counted, and stored once', async () => {
+  const { search, stored } = await searchOf(failing, true);
+  expect(listOf(search)).toEqual([
+    ['stale-read', 2, 12],
+    ['lost-write', 1, 13],
+    ['split-brain', 1, 11],
+  ]);
+  expect(stored).toEqual([11, 12, 13]);
+});
+
+test('shards take different seeds, and add up', async () => {
+  const shards = await Promise.all([1, 2].map((index) => searchOf([{}, stale], false, { index, of: 2 })));
+  expect(shards.map(({ stored }) => stored)).toEqual([[12], [13]]);
+  const searches = shards.map(({ search }) => search);
+  expect(mergeSearches(searches, [])).toMatchObject({ trials: 4, failed: 2, failures: [{ trials: 2 }] });
+});
+
+const undecided = { inconclusive: 1, whyInconclusive: 'no leader' };
+const goal = (isReached: boolean): Draft => ({
+  coverage: { ...noTrials.coverage, goals: { 'no read reached n2': isReached } },
+});
+
+test.each<[string, RegExp, Draft[]]>([
+  ['INCONCLUSIVE', /no trial/, []],
+  ['INCONCLUSIVE', /only 60 operations/, [{}]],
+  ['INCONCLUSIVE', /no fault/, [{ nemeses: [] }, { nemeses: [] }]],
+  ['INCONCLUSIVE', /2 of 3 trials had no verdict/, [{}, undecided, undecided]],
+  [
+    'INCONCLUSIVE',
+    /lacks a call/,
+    [{}, {}, { ...undecided, doubt: { kind: 'no-evidence', because: 'it lacks a call' } }],
+  ],
+  ['PASS', /1 of 3 trials had no verdict \(first: no leader\)$/, [{}, {}, undecided]],
+  ['PASS', /Partial: no read reached n2/, [goal(false), goal(false)]],
+  ['PASS', /^(?!.*Partial)/, [goal(false), goal(true), { untested: ['a hook'] }, { untested: [] }]],
+])('without a failure, the trials together decide: %s, %s', async (outcome, because, drafts) => {
+  expect(await searchOf(drafts)).toMatchObject({ outcome, because: expect.stringMatching(because) });
+});

@@ -1,0 +1,114 @@
+/** `--search` finds the stale read of the Raft example and shrinks it. Its steps then check the fix. */
+import { spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, expect, test } from 'vitest';
+import type { SuiteResult } from '../../harness/core/codec/stored.ts';
+import { linkPackage, useProject } from '../docs/guides/project.ts';
+import { program } from '../testing/program.ts';
+
+const secret = 'correct-horse-battery-staple';
+
+/** The example for any number of nodes, with a line of log. */
+const server = readFileSync(new URL('../../examples/raft/app/raft.mjs', import.meta.url), 'utf8')
+  .replace("['n1', 'n2', 'n3']", "process.env.PEERS.split(',')")
+  .replace(
+    'applyUpTo(follower.match)',
+    'if (followers.filter(({ match }) => match >= follower.match).length + 1 >= majority) $&',
+  )
+  .replace('majority = 2;', "majority = peers.length / 2 + 1; console.log('<b>started with', process.env.API_TOKEN);");
+
+const config = `import { consensus, defineService } from 'pitchpole';
+const serviceOf = (name, nodes) => defineService({
+  name,
+  nodes,
+  container: (node, all) => ({
+    image: 'node:lts-slim',
+    command: ['node', '/app/raft.mjs'],
+    mounts: [{ from: new URL('./raft.mjs', import.meta.url), to: '/app/raft.mjs' }],
+    environment: { PEERS: all.join(), FIXED: process.env.FIXED ?? '0', API_TOKEN: '${secret}' },
+    ports: [8080],
+    dataFolder: '/data',
+  }),
+  programs: {},
+  inspect: '/status',
+  leads: (state) => state.role === 'leader' && { term: state.term },
+  implements: consensus({
+    electionTimeout: '1s',
+    survives: 'power-loss',
+    client: { write: ({ key, input, put }) => put('/kv/' + key, input), read: ({ key, get }) => get('/kv/' + key) },
+  }),
+});
+export default { builtIn: false, world: 'sim', workers: 1, targets: [serviceOf('kv', 3), serviceOf('listed', ['a', 'b', 'c'])] };`;
+
+const project = useProject((folder) => {
+  linkPackage(folder);
+  writeFileSync(join(folder, 'raft.mjs'), server);
+  writeFileSync(join(folder, 'pitchpole.config.mjs'), config);
+});
+
+function pitchpole(line: string, variables = {}): { readonly status: number | null; readonly text: string } {
+  const options = { cwd: project(), env: { ...process.env, NO_COLOR: '1', ...variables }, encoding: 'utf8' } as const;
+  const { status, stdout, stderr } = spawnSync(process.execPath, [program, ...line.split(' ')], options);
+  return { status, text: stdout + stderr };
+}
+
+const read = (file: string): string => readFileSync(join(project(), file), 'utf8');
+const testIn = (folder: string) => (JSON.parse(read(`${folder}/result.json`)) as SuiteResult).findings[0]?.flaws[0];
+
+/** Replays a history, and returns the new one. */
+const replayed = (file: string, variables = {}): string =>
+  readFileSync(/history {2}(.*)/.exec(pitchpole(`replay ${file}`, variables).text)?.[1] ?? '', 'utf8');
+
+let found: ReturnType<typeof pitchpole>;
+let shrunkFile: string;
+beforeAll(() => {
+  found = pitchpole('run kv/generated --search 2m --seed 1 --results found --reporter list,html,junit,github');
+  shrunkFile = /npx pitchpole replay (\S+)/.exec(found.text)?.[1] ?? '';
+}, 300_000);
+
+test('the failure is shrunk to a few steps', () => {
+  const { steps, run } = testIn('found')?.shrunk ?? {};
+  expect([found.status, run?.anomalies, shrunkFile]).toEqual([1, ['stale-read'], `found/${run?.file}`]);
+  expect(steps).toBeLessThanOrEqual(5);
+  expect(run?.operations).toBeLessThanOrEqual(50);
+});
+
+test('every report has its steps, the states of the nodes, and their masked logs', () => {
+  const files = ['kv-generated.html', 'junit.xml', 'summary.md'].map((name) => read(`found/${name}`));
+  for (const text of [found.text, ...files]) {
+    expect(text).toMatch(/ 1\. [^✕]*✕.*Stale read.*\s+The nodes at that time:\s+n1.*role.*\s+.*started with/);
+    expect(text).not.toContain(secret);
+  }
+  for (const text of files) expect(text).not.toContain('<b>started');
+});
+
+test('the shrunk run replays byte for byte, although no seed draws its steps', () => {
+  expect(replayed(shrunkFile)).toBe(read(shrunkFile));
+});
+
+test.each([
+  ['0', 1, /[1-3] of 3 trials failed/],
+  ['1', 0, /0 of 3 trials failed/],
+])('its steps are played with other timings, with FIXED=%s', (FIXED, status, count) => {
+  expect(pitchpole(`replay ${shrunkFile} --seeds 3`, { FIXED })).toEqual({
+    status,
+    text: expect.stringMatching(count),
+  });
+});
+
+test('with --nodes 5, the contract reads all five, in a worker and in a replay', () => {
+  pitchpole('run kv/generated --search 1ms --seed 1 --nodes 5 --results five', { FIXED: '1' });
+  const { search, fixed } = testIn('five') ?? {};
+  expect(search?.coverage.goals).toHaveProperty('no read reached n5');
+  expect(replayed(`five/${fixed?.file}`, { FIXED: '1' })).toBe(read(`five/${fixed?.file}`));
+});
+
+test.each([
+  ['run listed/generated --nodes 5', /--nodes does not apply.*`nodes: 3`/s],
+  ['run kv/split-brain --search 1s', /--search does not apply/],
+  ['run kv/generated --search 1s --seeds 2', /--seeds does not apply/],
+  ['replay kv/generated --seed 1 --seeds 2', /no stored steps/],
+])('`%s` is refused', (line, message) => {
+  expect(pitchpole(line)).toEqual({ status: 64, text: expect.stringMatching(message) });
+});
