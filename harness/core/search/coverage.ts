@@ -28,7 +28,9 @@ export const missedGoals = ({ goals }: SearchCoverage): string[] => Object.keys(
 /** "rounds: 3 of single faults; faults: 2 kill, 1 pause" */
 export function describeCoverage({ counts, remarks }: SearchCoverage): string {
   const clauses = Object.entries(counts).flatMap(([heading, items]) => {
-    const list = Object.entries(items).map(([item, count]) => `${formatCount(count)} ${item}`);
+    const list = Object.entries(items).flatMap(([item, count]) => (count > 0 ? `${formatCount(count)} ${item}` : []));
+    const missing = Object.keys(items).filter((item) => items[item] === 0);
+    if (missing.length > 0) list.push(`0 ${missing.join('/')}`);
     return list.length === 0 ? [] : `${heading}: ${list.join(', ')}`;
   });
   return [...clauses, ...remarks].join('; ');

@@ -26,7 +26,7 @@ import { awaitLoad, registers } from './scenarios/scenario.ts';
 export const generated: ScenarioDefinition<Promises> = {
   name: 'generated',
   about:
-    'Thousands of reads and writes meet single faults, overlapping outages, delayed messages and crashes at file operations. Hooks are called at random, and all nodes are compared after each round.',
+    'Reads and writes meet drawn rounds of outages, late messages, crashes and hooks. The nodes are read after each round.',
   plan: (given) => ({
     workload: { ...registers, generator: () => nothing },
     adapt: withDeletes,

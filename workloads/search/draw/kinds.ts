@@ -42,7 +42,7 @@ const restartOfAll = ({ abilities, random }: Palette): Draft[] =>
 
 export const singleFaults: RoundKind = {
   name: 'single faults',
-  weight: 4,
+  weight: 3,
   trials: { weight: 2, rounds: 2 },
   rates: [0.1, 0.3, 1],
   hookShare: 0.75,
@@ -68,7 +68,7 @@ export const singleFaults: RoundKind = {
 /** Any trigger, role and move. */
 const mixedFaults: RoundKind = {
   name: 'mixed faults',
-  weight: 5,
+  weight: 4,
   trials: { weight: 48, rounds: 1 },
   rates: [0, 0, 0, 0, 0.03, 0.1, 0.4],
   hookShare: 0.15,
@@ -85,7 +85,7 @@ const mixedFaults: RoundKind = {
 /** The next node leaves before the last has caught up, so each bare majority must carry the data alone. */
 const overlappingOutages: RoundKind = {
   name: 'overlapping outages',
-  weight: 3,
+  weight: 4,
   trials: { weight: 8, rounds: 1 },
   rates: [0.1, 0.3, 1],
   hookShare: 0.5,
@@ -113,8 +113,8 @@ const overlappingOutages: RoundKind = {
 /** A node is left behind with messages in flight, and gets them after the others have gone on. */
 const delayedMessages: RoundKind = {
   name: 'delayed messages',
-  weight: 2,
-  trials: { weight: 4, rounds: 1 },
+  weight: 4,
+  trials: { weight: 8, rounds: 1 },
   rates: [0.3, 1],
   hookShare: 0.25,
   endings: ['read'],
@@ -132,7 +132,7 @@ const delayedMessages: RoundKind = {
 /** The first round only finds sites. Hooks in the background would make their file operations pass for those of the load. */
 const crashesAtSites: RoundKind = {
   name: 'crashes at file operations',
-  weight: 7,
+  weight: 6,
   trials: { weight: 1, rounds: 5 },
   rates: [0.2, 0.2, 1],
   hookShare: 0,

@@ -11,7 +11,7 @@ import { majorityOf, presentNodes, type RoundState, type Search, without } from 
 const pollInterval = milliseconds(20);
 const shortestPause = milliseconds(200);
 /** The pause between two attempts grows to this share of the wait so far. */
-const backoff = 0.08;
+const backoff = 0.15;
 
 /** Resolves to the write that they acknowledged, or to undefined after `limit`. Default: the time that they usually need. */
 export async function tryWrite(
