@@ -17,6 +17,7 @@ export interface Traffic extends Omit<NodeRules, 'apply' | 'hasRules'> {
 }
 
 type NetworkFault = ProbedFault | StallFault;
+type ProbeOutcome = { readonly kind: 'done'; readonly evidence: Evidence } | { readonly kind: 'cancelled' };
 
 export function createTraffic(context: AgentContext): Traffic {
   const totals = createTrafficTotals(context);
@@ -26,35 +27,45 @@ export function createTraffic(context: AgentContext): Traffic {
   const probes = createLane();
   let nextChange = new AbortController();
 
-  function change(work: () => Promise<Evidence>): Promise<Evidence> {
-    nextChange.abort();
-    nextChange = new AbortController();
+  /** The probes since the last change. A probe of links checks all cuts and holds between its nodes, so they share it. */
+  const proofs = new Map<string, Evidence>();
+
+  function change({ kind }: NetworkFault, work: () => Promise<Evidence>): Promise<Evidence> {
+    // A probe has connections of its own.
+    if (kind !== 'stall') {
+      nextChange.abort();
+      nextChange = new AbortController();
+      proofs.clear();
+    }
     return changes.add(work);
   }
 
-  async function probeUndisturbed(fault: ProbedFault, isHealed: boolean): Promise<Evidence> {
-    for (;;) {
-      const { signal } = nextChange;
-      await changes.add(async () => {});
-      try {
-        const evidence = await verify(createTrafficChecks(context, totals, hasRules, signal), fault, isHealed);
-        if (!signal.aborted) return evidence;
-      } catch (error) {
-        if (!signal.aborted) throw error;
-      }
+  async function tryProbe(fault: ProbedFault, isHealed: boolean): Promise<ProbeOutcome> {
+    const { signal } = nextChange;
+    const key = JSON.stringify(fault.kind === 'disturb' ? [fault, isHealed] : touchedBy(fault).toSorted());
+    await changes.add(async () => {});
+    try {
+      const evidence =
+        proofs.get(key) ?? (await verify(createTrafficChecks(context, totals, hasRules, signal), fault, isHealed));
+      signal.throwIfAborted();
+      proofs.set(key, evidence);
+      return { kind: 'done', evidence };
+    } catch (error) {
+      if (signal.aborted) return { kind: 'cancelled' };
+      throw error;
     }
   }
 
   return {
     ...rules,
     inject: (fault) =>
-      change(async () => {
+      change(fault, async () => {
         const evidence = fault.kind === 'stall' ? await stalls.begin(fault) : { took: true, how: 'rules installed' };
         await apply(touchedBy(fault));
         return evidence;
       }),
     heal: (fault) =>
-      change(async () => {
+      change(fault, async () => {
         if (fault.kind === 'stall') return stalls.end(fault).finally(() => apply(fault.nodes));
         const released = await apply(touchedBy(fault));
         return { took: true, how: fault.kind === 'hold' ? `${released} held packets were released` : 'rules removed' };
@@ -65,7 +76,11 @@ export function createTraffic(context: AgentContext): Traffic {
         const receivers = new Set(fault.drops.map(([, to]) => to));
         return { took: true, how: `incoming packets are queued at ${[...receivers].join(' ')}` };
       }
-      return probes.add(() => probeUndisturbed(fault, isHealed));
+      for (;;) {
+        // The probe of an injection is urgent, because the heal waits for it.
+        const outcome = await probes.add(() => tryProbe(fault, isHealed), !isHealed);
+        if (outcome.kind === 'done') return outcome.evidence;
+      }
     },
   };
 }
