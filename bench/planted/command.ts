@@ -20,14 +20,16 @@ interface Command {
 interface Ended {
   /** Undefined if the command gave no result. */
   readonly scenario: ScenarioResult | undefined;
+  /** The folder with its histories. */
+  readonly folder: string;
   /** The file with its output. */
   readonly log: string;
 }
 
 export async function runCommand({ project, name, words, cli = [process.execPath, program] }: Command): Promise<Ended> {
-  const folder = resolve('.pitchpole/bench/planted/results');
-  mkdirSync(folder, { recursive: true });
-  const results = mkdtempSync(join(folder, `${name}-`));
+  const parent = resolve('.pitchpole/bench/planted/results');
+  mkdirSync(parent, { recursive: true });
+  const results = mkdtempSync(join(parent, `${name}-`));
   const [executable, ...first] = cli;
   const { all } = await execa(executable, [...first, ...words, '--out', results], {
     cwd: project,
@@ -38,9 +40,10 @@ export async function runCommand({ project, name, words, cli = [process.execPath
   const log = `${results}.log`;
   writeFileSync(log, all ?? '');
   // The run has a folder of its own, which is named by its date.
-  const file = join(results, readdirSync(results).find((entry) => /^\d/.test(entry)) ?? '', 'result.json');
-  if (!existsSync(file)) return { scenario: undefined, log };
+  const folder = join(results, readdirSync(results).find((entry) => /^\d/.test(entry)) ?? '');
+  const file = join(folder, 'result.json');
+  if (!existsSync(file)) return { scenario: undefined, folder, log };
   const { findings, interrupted }: SuiteResult = JSON.parse(readFileSync(file, 'utf8'));
   if (interrupted) throw new Error('The run was interrupted.');
-  return { scenario: findings[0]?.flaws[0], log };
+  return { scenario: findings[0]?.flaws[0], folder, log };
 }

@@ -40,9 +40,9 @@ export async function compare(built: string, baseline: string, seed: string, tim
 async function measureContainers(project: string, checkout: string, words: readonly string[]): Promise<PerMinute> {
   const usage = join(project, 'usage.txt');
   const cli = ['time', '-f', '%U %S', '-o', usage, process.execPath, join(checkout, 'dist/cli/main.js')] as const;
-  const { scenario, log } = await runCommand({ project, name: 'control', words, cli });
+  const { scenario, folder, log } = await runCommand({ project, name: 'control', words, cli });
   if (scenario?.outcome !== 'PASS') throw new Error(`The control did not pass. See ${log}.`);
-  const { history } = readHistory(String(scenario.fixed?.toldBy));
+  const { history } = readHistory(join(folder, String(scenario.fixed?.file)));
   const minutes = history.endedAt / 60e9;
   const [user = 0, system = 0] = readFileSync(usage, 'utf8').split(' ').map(Number);
   const [leaderChanges, cpuSeconds] = [takeoversOf(history).length / minutes, (user + system) / minutes];
