@@ -208,7 +208,9 @@ export function findingShrunk(finding: Finding): { readonly size: string; readon
 /** `7 of 10 operations, 1 of 2 faults` */
 export function shrunkSize({ run, of, steps, milliseconds = 0, finished }: ShrunkRun): string {
   if (steps !== undefined) {
-    const size = `${steps} of ${plural(of.steps ?? steps, 'step')}, ${formatCount(run.operations)} of ${plural(of.operations, 'operation')}`;
+    // Fewer steps may take more operations to fail.
+    const left = run.operations > of.operations ? plural(run.operations, 'operation') : `${formatCount(run.operations)} of ${plural(of.operations, 'operation')}`;
+    const size = `${steps} of ${plural(of.steps ?? steps, 'step')}, ${left}`;
     return `${size} (${finished ? 'in' : 'stopped after'} ${durationText(milliseconds * 1e6)})`;
   }
   const faults = of.faults === 0 ? '' : `, ${run.faults} of ${plural(of.faults, 'fault')}`;

@@ -76,6 +76,7 @@ export async function merge(context: Context, folders: readonly string[], flags:
     world,
     baseSeed,
     seeds,
+    ...(merged.asked?.search !== undefined && { search: merged.asked.search }),
     patterns,
     command: ['merge', ...folders],
     ...(patterns.length > 1 && { targets: targetsOf(merged.findings) }),

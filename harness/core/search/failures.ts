@@ -17,7 +17,9 @@ const timeOf = ({ at }: Anomaly): number => at ?? Number.MAX_VALUE;
 export function failuresIn(verdicts: readonly Verdict[], known?: readonly KnownViolation[]): string[] {
   const all = verdicts.flatMap(({ anomalies }) => anomalies).sort((a, b) => timeOf(a) - timeOf(b));
   const names = [...new Set(mostRelevant(all, known).map(({ name }) => name))];
-  return [...new Set(names.map((name) => relatedTo(name).find((cause) => names.includes(cause)) ?? name))];
+  // A node that has crashed often stays down.
+  const causes = names.filter((name) => name !== 'no-recovery' || !names.includes('node-crashed'));
+  return [...new Set(causes.map((name) => relatedTo(name).find((cause) => names.includes(cause)) ?? name))];
 }
 
 /** Whether an anomaly may stand for a failure. Timing decides between related names, but a loss must stay a loss. */

@@ -16,6 +16,7 @@ export interface PlayedRound {
 const maxRounds = 3;
 const maxLogLines = 4;
 const maxLineLength = 240;
+const maxStateLength = 1000;
 
 /** Returns a title and the lines below it. */
 export function reproductionOf(
@@ -106,5 +107,5 @@ function stateText({ observations }: History, node: NodeId, time: Nanos): string
   if (last.leads && beforeTerm) remarks.push(`leader for at most ${formatDuration(time - beforeTerm.at)}`);
   if (!last.leads && next?.leads && next.at - time <= recent)
     remarks.push(`first seen as leader ${formatDuration(next.at - time)} later`);
-  return `${remarks.length === 0 ? '' : ` (${remarks.join(', ')})`}: ${JSON.stringify(last.state)}`;
+  return `${remarks.length === 0 ? '' : ` (${remarks.join(', ')})`}: ${truncate(JSON.stringify(last.state), maxStateLength)}`;
 }
