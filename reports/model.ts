@@ -209,7 +209,10 @@ export function findingShrunk(finding: Finding): { readonly size: string; readon
 export function shrunkSize({ run, of, steps, milliseconds = 0, finished }: ShrunkRun): string {
   if (steps !== undefined) {
     // Fewer steps may take more operations to fail.
-    const left = run.operations > of.operations ? plural(run.operations, 'operation') : `${formatCount(run.operations)} of ${plural(of.operations, 'operation')}`;
+    const left =
+      run.operations > of.operations
+        ? plural(run.operations, 'operation')
+        : `${formatCount(run.operations)} of ${plural(of.operations, 'operation')}`;
     const size = `${steps} of ${plural(of.steps ?? steps, 'step')}, ${left}`;
     return `${size} (${finished ? 'in' : 'stopped after'} ${durationText(milliseconds * 1e6)})`;
   }

@@ -78,7 +78,10 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
     // Stored rounds have their own length and nodes.
     ...(storedRoundsOf(stored) && { duration: undefined, nodes: undefined }),
   });
-  const resized = withNodes(opened, asked.settings.nodes ?? stored?.header.nodes.length);
+  const resized = withNodes(
+    opened,
+    asked.origins.nodes === 'flag' ? asked.settings.nodes : stored?.header.nodes.length,
+  );
   if (flags.seeds === undefined) return replayOnce(context, { what, stored, opened: resized, asked }, flags);
   return (await import('../replay/many-timings.ts')).replayWithSeeds(context, resized, what, stored, flags);
 }

@@ -53,7 +53,7 @@ export function replayWithSeeds(
   const { settings: asked, origins } = resolveSettings(
     flags,
     {},
-    { world, seed, scenario: test.name, nodes: overrides?.nodes },
+    { world, seed, scenario: test.name, nodes: test.scenario.nodes },
   );
   const set = overrides?.set ? { ...overrides.set, ...asked.set } : asked.set;
   const settings = { ...asked, out, workers, offline, image, set };

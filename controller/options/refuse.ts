@@ -1,6 +1,6 @@
 /** Refuses the settings that a run would ignore. */
 import type { WorldKind } from '../../harness/core/model/types.ts';
-import { isOpenEnded, kindOfPattern } from '../../harness/core/test/test.ts';
+import { isOpenEnded, isResized, kindOfPattern } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import type { Context } from '../context.ts';
 import type { SelectedPattern } from '../lookup.ts';
@@ -31,11 +31,22 @@ export function testSubject(
   const scopes: Scope[] = [kind];
   if (isSimulatedService(selected, world)) scopes.push('simulated-service');
   if (kind === 'points' && !runsSuite(pattern)) scopes.push('written-points');
-  const isResized = nodes !== undefined && nodes !== target.defaultNodes;
-  if (kind === 'contract' && isResized && target.withNodes === undefined) scopes.push('named-nodes');
+  const needsOtherNodes = kind === 'contract' && nodes !== undefined && nodes !== target.defaultNodes;
+  if (needsOtherNodes && target.withNodes === undefined) scopes.push('named-nodes');
   if (!pattern.controls?.some(isOpenEnded)) return { name: pattern.id, scopes };
   if (search === undefined) return { name: pattern.id, scopes, alsoTakes: ['duration'] };
   return { name: pattern.id, scopes: [...scopes, 'search'], alsoTakes: ['duration', 'search', 'keepGoing'] };
+}
+
+/** @throws HarnessError if `nodes` is set, but not by the flag, and only contracts are chosen. They would all ignore it. */
+export function refuseNodesKey(chosen: readonly SelectedPattern[], { origins }: ResolvedSettings): void {
+  const ignoresIt = ({ pattern }: SelectedPattern): boolean =>
+    kindOfPattern(pattern) === 'contract' && !isResized(pattern);
+  if (origins.nodes !== 'flag' && origins.nodes !== 'default' && chosen.every(ignoresIt))
+    throw badUsage(
+      'The setting `nodes` does not apply to contracts.',
+      'Use --nodes, or change `nodes` of the service.',
+    );
 }
 
 /** Only a flaw has a buggy variant, and the nodes of a Compose file do not follow `--nodes`. */
@@ -43,8 +54,8 @@ export function ignoredSettings({ target, pattern }: SelectedPattern, { variant,
   const ignored: SettingName[] = [];
   if (variant === 'flawed' && pattern.flaws.length === 0) ignored.push('variant');
   const sizeWith = (count: number): number => Object.keys(target.roles(count)).length;
-  const isResized = nodes !== undefined && nodes !== target.defaultNodes;
-  if (isResized && sizeWith(nodes) === sizeWith(target.defaultNodes)) ignored.push('nodes');
+  const isOther = nodes !== undefined && nodes !== target.defaultNodes;
+  if (isOther && sizeWith(nodes) === sizeWith(target.defaultNodes)) ignored.push('nodes');
   return ignored;
 }
 

@@ -3,7 +3,7 @@
 import { createHash, randomInt } from 'node:crypto';
 import type { Finding, Shard, SuiteResult } from '../../harness/core/model/finding.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
-import { isOpenEnded, kindOfPattern } from '../../harness/core/test/test.ts';
+import { isOpenEnded, isResized, kindOfPattern } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
@@ -200,7 +200,10 @@ function replayInfoOf(finding: Finding, request: SuiteRequest, overrides: Overri
   // A test of points may have run only on another one's stack.
   const shared = kind === 'points' ? clusters?.provenanceOf(name) : undefined;
   const provenance = clusters?.provenanceOf(pattern.id) ?? shared ?? provenances?.[name];
-  const changes = changesOf(request, kind === 'points' ? overridesOfPoints(overrides) : overrides);
+  // A contract ignores the config key `nodes`, but its replay would follow the flag.
+  const { nodes: _, ...withoutNodes } = overrides;
+  const applied = kind === 'contract' && !isResized(pattern) ? withoutNodes : overrides;
+  const changes = changesOf(request, kind === 'points' ? overridesOfPoints(overrides) : applied);
   if (shortcut !== undefined) return { provenance, command: shortcut.command, flags: shortcutFlags(request, seed) };
   const target = project.registry.targets[name];
   const own = request.chosen.map((selected) => selected.pattern).filter(({ id }) => id === pattern.id);

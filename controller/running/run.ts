@@ -23,6 +23,7 @@ import { overridesOf, type ResolvedSettings, type Settings } from '../options/op
 import {
   ignoredSettings,
   refuseInapplicable,
+  refuseNodesKey,
   refusePointConflicts,
   refuseWithSabotage,
   testSubject,
@@ -87,7 +88,8 @@ export async function run(
   }
   // These are wrong in this world even if no test matches.
   refuseInapplicable([worldSubject(asked.world)], settled, ['guided', 'repeat', ...programSettings]);
-  const resized = withNodes(project, asked.nodes);
+  // The config key may be meant for other tests.
+  const resized = settled.origins.nodes === 'flag' ? withNodes(project, asked.nodes) : project;
   const { chosen, settings } = select(resized, filters, { ...settled, settings: asked }, failed?.patterns);
   return runSelection(context, { ...settled, project: resized, chosen, settings, filters });
 }
@@ -111,6 +113,7 @@ export async function runSelection(context: Context, request: Request): Promise<
     alsoIgnores: ignoredSettings(selected, settings),
   }));
   refuseInapplicable(tests, request);
+  refuseNodesKey(chosen, request);
   refusePointConflicts(chosen, request);
   refuseNights(request);
   if (settings.list && chosen.every(({ pattern }) => kindOfPattern(pattern) === 'contract')) {
@@ -196,7 +199,7 @@ async function resumeRun(
 ): Promise<number> {
   const stopped = findStopped(context, settled, filters, run);
   const { settings } = stopped;
-  const project = withNodes(opened, settings.nodes);
+  const project = stopped.progress.isResized ? withNodes(opened, settings.nodes) : opened;
   const chosen = withScenario(
     selectPatterns(project.registry, stopped.progress.patterns, undefined),
     settings.scenario,

@@ -5,7 +5,7 @@ import type { Finding, TestResult } from '../core/model/finding.ts';
 import { isSystem } from '../core/model/target-kinds.ts';
 import type { WorldKind } from '../core/model/types.ts';
 import { worstOutcome } from '../core/test/outcome.ts';
-import { mustPass, testsOf, variantLabel } from '../core/test/test.ts';
+import { isResized, mustPass, testsOf, variantLabel } from '../core/test/test.ts';
 import { defined } from '../core/util/defined.ts';
 import { isSabotaged } from '../run/clients/sabotage.ts';
 import { isPlanned, testUnder, withKnown } from '../run/run-config.ts';
@@ -50,6 +50,7 @@ export function createLog({ store, version, baseSeed, seeds, patterns, shard, ..
     overrides,
     guided,
     patterns: patterns.map(({ pattern }) => pattern.id),
+    ...(patterns.some(({ pattern }) => isResized(pattern)) && { isResized: true }),
     brief: resume?.brief ?? patterns.filter(({ brief }) => brief).map(({ pattern }) => pattern.id),
   };
   const sabotage = patterns.some(({ pattern }) => isSabotaged(pattern)) || undefined;

@@ -104,6 +104,10 @@ test('with --nodes 5, the contract reads all five, in a worker and in a replay',
   expect(replayed(`five/${fixed?.file}`, { FIXED: '1' })).toBe(read(`five/${fixed?.file}`));
 });
 
+test('only the flag changes the nodes of a contract', () => {
+  expect(pitchpole('run kv/generated', { PITCHPOLE_NODES: '5' }).text).toContain('Use --nodes');
+});
+
 test.each([
   ['run listed/generated --nodes 5', /--nodes does not apply.*`nodes: 3`/s],
   ['run kv/split-brain --search 1s', /--search does not apply/],

@@ -17,6 +17,8 @@ interface Options {
   readonly version: string;
   readonly baseSeed: number;
   readonly seeds: number;
+  /** The contracts have the `nodes` of the overrides. */
+  readonly isResized?: boolean;
   readonly sabotage?: boolean;
   readonly shard?: Shard;
   /** Pattern IDs, in the order in which they run. */

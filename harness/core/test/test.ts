@@ -104,3 +104,7 @@ export function withoutSignal({ signal: _, ...test }: Test): Test {
 
 /** Whether the test goes on for as long as the user asks, with `--duration` or `--search`. */
 export const isOpenEnded = ({ scenario }: Control): boolean => scenario.steps?.isOpenEnded === true;
+
+/** Whether it is a contract's pattern that was planned for the nodes of `--nodes`. */
+export const isResized = ({ contract, controls = [] }: FailurePattern): boolean =>
+  contract !== undefined && controls.some(({ scenario }) => scenario.nodes !== undefined);

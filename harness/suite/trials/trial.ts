@@ -45,7 +45,9 @@ export const nemesesIn = (history: History): string[] =>
 
 /** Undefined if the trial has merely shown too little. */
 function doubtOf(run: RunResult, history: History): Concern | undefined {
-  if (run.vacuous !== undefined) return undefined;
+  // A trial needs no minimum of anything, so it gives up only if the service has not come back.
+  const hasGivenUp = history.header.changed?.isTrial && whyNoSituation(run.verdicts) !== undefined;
+  if (run.vacuous !== undefined && !hasGivenUp) return undefined;
   const because = `the trial with seed ${seedText(run.seed)} had no verdict: ${whyInconclusive(run)}`;
   const isRuleUndecided = run.verdicts.some((one) => one.valid === 'unknown' && whyNoSituation([one]) === undefined);
   // After a call that the simulator lacks, a violation is reported as undecided. Other trials must not outvote it.
