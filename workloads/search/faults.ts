@@ -49,4 +49,4 @@ export const aimedAt = (nemesis: string, node: NodeId): JsonObject =>
 export const canInject = ({ cluster }: StepControls, crash: string): boolean => cluster.can.has(crash as Capability);
 
 /** What a scenario injects if its `Generation` has `replicas`, besides their crashes. */
-export const nemesesOfReplicas = ['partition', 'pause', 'slow', 'drip', 'stall'];
+export const nemesesOfReplicas = ['partition', 'pause', 'slow', 'drip', 'stall', 'reset'];

@@ -89,10 +89,15 @@ async function warmUp(search: Search): Promise<void> {
 async function playRounds(search: Search, schedule: RoundSchedule): Promise<boolean> {
   const hasViolation = createEarlyCheck(search);
   const isRepeated = search.soFar().header.changed?.episode !== undefined;
+  /** After overlapping outages, a link may take as long again to come back. */
+  let settledAt = 0;
   for (let next = schedule.next(); next !== undefined; next = schedule.next()) {
     const { number, round } = next;
-    search.note(episodeNote, { number, kind: round.kind, overlaps: mayOverlap(round), round } satisfies EpisodeStart);
+    const start = search.now();
+    const overlaps = mayOverlap(round) || start < settledAt;
+    search.note(episodeNote, { number, kind: round.kind, overlaps, round } satisfies EpisodeStart);
     const wasPlayed = await playRound(search, round);
+    if (mayOverlap(round)) settledAt = Math.max(settledAt, search.now() + (search.now() - start));
     if (!wasPlayed && isRepeated) return false;
     // Time must pass even if no round can be played.
     if (!wasPlayed) await search.sleep(milliseconds(50));

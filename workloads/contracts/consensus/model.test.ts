@@ -151,6 +151,18 @@ describe('a group that refuses writes while n1 is cut off', () => {
   });
 });
 
+it.each([
+  ['in a script', false, [], ['split-brain']],
+  ['in the search, after it has committed', true, [writeAt(110, 2, 'n2')], ['split-brain']],
+  ['not in the search, if its term may be that of its last entry', true, [], []],
+])('a second leader of a term is a split brain: %s', (_, isSearch, writes, anomalies) => {
+  const events = isSearch
+    ? [{ at: 0, node: 'n1', kind: 'note', name: 'episode', data: { number: 1, round: {} } } as const]
+    : [];
+  const observations = [leads('n1', 1, 0), leads('n1', 1, 1), leads('n2', 1, 100), leads('n2', 1, 200)];
+  expect(check({ events, observations, operations: [writeAt(0, 1), ...writes] })).toEqual(anomalies);
+});
+
 it('finds an entry that was applied twice, in a list beside registers', () => {
   const reading = (list: number[]) =>
     check({

@@ -25,13 +25,13 @@ import { sameVersions } from '../parts/rows/versions.ts';
 import type { Promises } from './options.ts';
 import { leaderChanges, stepDownTime } from './rules/leaders.ts';
 import { failoverTime, majorityServes } from './rules/outages.ts';
-import { exceptForgottenTerms, growingTerms } from './rules/terms.ts';
+import { exceptForgottenTerms, exceptUnprovenTerms, growingTerms } from './rules/terms.ts';
 
 export const model = (given: Given<Promises>): Checker[] => [
   namingLosses(pastKnownStaleReads(linearizableKeys)),
   namingLosses(pastKnownStaleReads(linearizableLists), 'list'),
   sameVersions,
-  exceptForgottenTerms(splitBrain({ signs: 2 }), given.promises),
+  exceptForgottenTerms(exceptUnprovenTerms(splitBrain({ signs: 2 })), given.promises),
   exceptForgottenTerms(growingTerms, given.promises),
   noCrashes(given),
   majorityServes(given),

@@ -3,10 +3,14 @@
 import { lastChangeOf } from '../../../harness/core/measure/deaths.ts';
 import { formatDuration } from '../../../harness/core/measure/format.ts';
 import { isOk } from '../../../harness/core/measure/outcomes.ts';
-import { milliseconds } from '../../../harness/core/model/define.ts';
+import { injectedFaults } from '../../../harness/core/measure/phases.ts';
+import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
+import { hookFault } from '../../../harness/core/model/steps.ts';
 import type { Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
+import { stepNote } from '../../../harness/core/search/round.ts';
 import { reportsLeaders } from './leaders.ts';
 import { majorityOf, presentNodes, type RoundState, type Search, without } from './state.ts';
+import { nameOf } from './words.ts';
 
 const pollInterval = milliseconds(20);
 const shortestPause = milliseconds(200);
@@ -65,7 +69,30 @@ export async function insistOnWrite(round: RoundState, among: readonly NodeId[])
   if (write !== undefined || limit === undefined) return write;
   round.load.stop();
   await round.disruptions.settle();
+  await endBackoff(round.search, among);
   return tryWrite(round, among, limit);
+}
+
+/** A connection that may have been silent for this long can stay so for as long again. */
+const longSilence = seconds(15);
+
+/**
+ * TCP doubles its pause after each lost packet, up to two minutes. So after outages in a row, connected nodes may not hear each other
+ * through no fault of their own. This resets their connections, unless the outages have been too short for that.
+ */
+async function endBackoff(search: Search, nodes: readonly NodeId[]): Promise<void> {
+  const { cluster, soFar, now, tryInject } = search;
+  const first = injectedFaults(soFar()).find(({ nemesis }) => nemesis !== hookFault && nemesis !== 'slow');
+  const usesTcp = cluster.world !== 'sim' || cluster.simulatesPrograms;
+  if (!usesTcp || first === undefined || now() - first.from < longSilence) return;
+  const resets = await Promise.all(nodes.map((target) => tryInject('reset', { target })));
+  await Promise.all(resets.map((reset) => reset?.heal()));
+  if (resets.some((reset) => reset !== undefined)) {
+    search.note(
+      stepNote,
+      `The connections of ${nameOf(search, nodes)} are reset, because TCP may still be backing off.`,
+    );
+  }
 }
 
 /** Waits for a write of the nodes that are present. If they are a connected majority that must serve but does not, the run gives up. */

@@ -1,8 +1,11 @@
 /** Checks that terms only grow. Voters that forget their term need not repeat one, but they do elect a leader for an older one. */
+
 import { type Reign, reignsOf } from '../../../../checkers/coordination/leadership.ts';
+import { episodesOf } from '../../../../harness/core/measure/episodes.ts';
 import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import type { Observation, Operation } from '../../../../harness/core/model/types.ts';
 import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
+import { groupsOf } from '../../../../harness/core/util/groups.ts';
 import { maxOf } from '../../../lib/sorted.ts';
 import { isOk } from '../../parts/history.ts';
 import { toleratedDamage } from '../../parts/minority.ts';
@@ -42,6 +45,27 @@ export const exceptForgottenTerms = (rule: Checker, promises: Promises): Checker
     const isForgotten = ({ node, at, leads }: Observation): boolean =>
       damages.some(({ nodes, from, lastTerm }) => nodes.includes(node) && at > from && Number(leads?.term) <= lastTerm);
     return rule.check({ ...history, observations: history.observations.filter((sample) => !isForgotten(sample)) });
+  },
+});
+
+/**
+ * Hides from a rule a second claim to a term, if the search stopped that leader before it could commit anything. A status page may give
+ * the term of the last applied entry, as etcd's does, and such a leader then never shows its own.
+ */
+export const exceptUnprovenTerms = (rule: Checker): Checker => ({
+  ...rule,
+  check(history) {
+    const episodes = episodesOf(history);
+    if (episodes[0]?.round === undefined) return rule.check(history);
+    const unproven = groupsOf(
+      reignsOf(history).filter(({ term }) => term !== undefined),
+      ({ term }) => String(term),
+    )
+      .flatMap((ofTerm) => ofTerm.slice(1))
+      .filter((reign) => !history.operations.some((operation) => isWriteOf(reign, operation)));
+    const isUnproven = ({ node, leads }: Observation): boolean =>
+      unproven.some((reign) => reign.node === node && reign.term === leads?.term);
+    return rule.check({ ...history, observations: history.observations.filter((sample) => !isUnproven(sample)) });
   },
 });
 

@@ -83,7 +83,7 @@ export function allReadsOf(history: History): Read[] {
 }
 
 /** These leave the memory and the disk of a node as they are. */
-const delayingFaults = ['partition', 'pause', 'slow', 'drip', 'stall', 'clock', 'disk-slow'];
+const delayingFaults = ['partition', 'pause', 'slow', 'drip', 'stall', 'reset', 'clock', 'disk-slow'];
 
 function mayHaveTaken(fault: Injected, { write, read }: Loss): boolean {
   if (delayingFaults.includes(fault.nemesis)) return false;
