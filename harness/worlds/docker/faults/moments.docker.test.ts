@@ -80,6 +80,17 @@ test('a watch of files outlasts a watch of sites', async () => {
   stop?.();
 });
 
+test('a slice of held packets does not spoil the probe of another fault', async () => {
+  const hold = await world.cluster.inject({ kind: 'hold', grudge: new Map([['n2', ['n1']]]), isAtReceiver: true });
+  let isProbing = true;
+  const healing = (await cut('n2', 'n1')).heal().finally(() => {
+    isProbing = false;
+  });
+  while (isProbing) await hold.release?.('n1', 'n2', 1e9);
+  await hold.heal();
+  expect(await healing).toMatchObject({ took: true });
+});
+
 test('cuts that change the rules during a probe are all proved', async () => {
   for (let round = 0; round < 3; round++) {
     const faults = [await cut('n1', 'n2'), await cut('n2', 'n1')];

@@ -35,6 +35,10 @@ export function createTrafficChecks(
 ): TrafficChecks {
   const { running } = context;
 
+  /** A slice of held packets would let a probe through a closed link. */
+  const getsSlices = (node: NodeId): boolean =>
+    context.leases('hold').some(({ isAtReceiver, drops }) => isAtReceiver && drops.some(([, to]) => to === node));
+
   /** Probes the running nodes, and the helpers among `touched`. If one exits during the probe, retries without it. */
   const probeRunning = async (
     touched: readonly NodeId[],
@@ -44,7 +48,7 @@ export function createTrafficChecks(
     const found = await running([...new Set([...Object.keys(context.nodes()), ...touched])]);
     // Skip nodes that have just started and have no rules yet, and nodes that have exited but that the engine still
     // reports as running.
-    const nodes = found.filter(({ id, pid }) => hasRules(id, pid) && !isGone(stateOf(pid)));
+    const nodes = found.filter(({ id, pid }) => hasRules(id, pid) && !isGone(stateOf(pid)) && !getsSlices(id));
     try {
       const result = await probeNodes(nodes, options);
       if (retries === 0 || nodes.every(({ pid }) => !isGone(stateOf(pid)))) return result;
@@ -88,7 +92,7 @@ export function createTrafficChecks(
     if (running.length < 2) return tooFewNodes(running);
     const { took, how } = verifyLinks(links, isClosed, isLossy);
     const down = touched.filter((id) => !running.includes(id));
-    return { took, how: down.length === 0 ? how : `${how}; not running, so not probed: ${down.join(' ')}` };
+    return { took, how: down.length === 0 ? how : `${how}; not running or held, so not probed: ${down.join(' ')}` };
   };
 
   const checkDelays = async (fault: DisturbFault): Promise<Evidence> => {
