@@ -2,10 +2,10 @@
  * Replays a long history of 0.11.0, which stored only its seed. Nothing in this folder may change what a run does.
  *
  * It has a burst without faults, and then episodes. Each plays rounds of one kind, and ends with an audit of all
- * replicas and a check, so that the run stops at its first violation that is not a known failure.
+ * replicas and a check, so that the run stops at its first violation.
  */
 
-import { type EpisodeStart, episodeNote, nextEpisodeNote } from '../../../harness/core/measure/episodes.ts';
+import { type EpisodeStart, episodeNote } from '../../../harness/core/measure/episodes.ts';
 import { counted } from '../../../harness/core/measure/format.ts';
 import { seconds } from '../../../harness/core/model/define.ts';
 import { type StepControls, untestedNote } from '../../../harness/core/model/steps.ts';
@@ -32,8 +32,6 @@ const longestBurst = {
   usual: seconds(120),
   /** Every write of the burst is read at each replica, and bugs between replicas need faults more than volume. */
   replicated: seconds(5),
-  /** The first cluster has had the long one, which may be what ended it. */
-  continued: seconds(1),
 };
 /** For how long `--episode` repeats one, unless `--duration` is given. */
 const repetitionTime = seconds(600);
@@ -58,9 +56,8 @@ function kindsOf(controls: StepControls, generation: Generation): RoundKind[] {
 async function generateEpisodes(controls: StepControls, generation: Generation): Promise<string> {
   const { cluster, now, note, soFar, faultRandom } = controls;
   const { replicas, reactsWithin, verify } = generation;
-  const { duration: given, episode: repeated, known, continuation } = soFar().header.changed ?? {};
-  const { episode: first = 1, elapsed = 0 } = repeated === undefined ? (continuation ?? {}) : {};
-  const end = now() + (given ?? (repeated === undefined ? controls.duration : repetitionTime)) - elapsed;
+  const { duration: given, episode: repeated } = soFar().header.changed ?? {};
+  const end = now() + (given ?? (repeated === undefined ? controls.duration : repetitionTime));
   const kinds = kindsOf(controls, generation);
   const length = lengthOf(given, kinds.length);
   const auditor = replicas && createAuditor(controls, replicas, reactsWithin);
@@ -71,9 +68,8 @@ async function generateEpisodes(controls: StepControls, generation: Generation):
     return hasViolation();
   }
 
-  /** The number of episodes that have begun, also on earlier clusters. */
-  let begun = first - 1;
-  const leastEpisodes = given === undefined ? kinds.length : first;
+  let begun = 0;
+  const leastEpisodes = given === undefined ? kinds.length : 1;
   const hasMore = (): boolean => now() < end || begun < leastEpisodes;
   /** Plays the next episode, and says whether the run has a new violation. */
   async function playNext(): Promise<boolean> {
@@ -91,26 +87,16 @@ async function generateEpisodes(controls: StepControls, generation: Generation):
 
   // A cluster that does not survive a power cut in its first seconds would end each run there. The scripts test that.
   if (replicas !== undefined) await cluster.syncDisks?.(cluster.nodes);
-  let isViolated = false;
-  try {
-    await playBurst(controls, generation);
-    // A known failure that needs no fault would end `verify` on each fresh cluster too, before its first fault.
-    if (continuation === undefined) isViolated = await review();
-    else await auditor?.audit();
-    while (!isViolated && hasMore()) isViolated = await playNext();
-  } catch (error) {
-    if (known !== undefined && repeated === undefined && hasMore()) note(nextEpisodeNote, begun + 1);
-    throw error;
-  }
+  await playBurst(controls, generation);
+  let isViolated = await review();
+  while (!isViolated && hasMore()) isViolated = await playNext();
 
   const repetitions = repeated && `episode ${repeated} was played ${counted(begun, 'time')}`;
   if (isViolated) {
     note(untestedNote, 'the run stopped at a violation');
     return [repetitions || [], roundsText(soFar())].flat().join('; ');
   }
-  const gaps = repetitions
-    ? [`${repetitions} without a violation, and no other episode`]
-    : unplayed(controls, kinds.slice(first - 1));
+  const gaps = repetitions ? [`${repetitions} without a violation, and no other episode`] : unplayed(controls, kinds);
   const parts = [auditor, ...kinds];
   gaps.push(...parts.flatMap((part) => part?.gaps?.() ?? []), ...hookGaps(soFar()));
   for (const gap of gaps) note(untestedNote, gap);
@@ -140,8 +126,7 @@ function kindOfEpisode(random: Random, kinds: readonly RoundKind[], number: numb
 function playBurst(controls: StepControls, generation: Generation): Promise<void> {
   const share = burst.shareOfRun * controls.duration;
   const longest = generation.replicas === undefined ? longestBurst.usual : longestBurst.replicated;
-  const isContinued = controls.soFar().header.changed?.continuation !== undefined;
-  const length = Math.min(share, isContinued ? longestBurst.continued : longest);
+  const length = Math.min(share, longest);
   const hooks = generation.hooks.filter(() => turnsOn(controls.faultRandom));
   const load = [...clientsAt(controls, generation, burst.speedUp * generation.rate), ...atRandom(controls, hooks)];
   return alongside(controls, load, () => controls.sleep(length));
