@@ -4,6 +4,7 @@ import { type ContractCall, consensus } from '../../api/index.ts';
 import { adapter, client } from '../../bench/contracts/adapters/consensus.ts';
 import { serve } from '../../bench/contracts/serve.ts';
 import { episodesOf } from '../../harness/core/measure/episodes.ts';
+import { goalsIn } from '../../harness/core/measure/situation.ts';
 import { seconds } from '../../harness/core/model/define.ts';
 import type { FailurePattern } from '../../harness/core/model/target.ts';
 import { measuresOf, untestedOf } from '../../harness/core/model/verdict.ts';
@@ -27,6 +28,7 @@ function run(overrides: Overrides, functions = {}, sink = (_line: string) => {},
   const contract = consensus({
     electionTimeout: '600ms',
     survives: 'kill',
+    failoverWithin: '20s',
     client: { read: client.read, write: client.write, ...functions },
     hooks: { maintain: async () => {}, ...hooks },
   });
@@ -87,6 +89,22 @@ describe('written steps', () => {
       triggers: { 'that did not come': 1 },
       moves: { leave: 1 },
     });
+  });
+
+  it('say whether they have measured a promised time', async () => {
+    const goal = 'no trial measured the promise `failoverWithin`';
+    const overlapping = await play(roundOf('read', [served, 'leader', swap]));
+    const leaderLost = roundOf(
+      'read',
+      [{ on: 'time' }, 'any', { do: 'fault', kind: 'kill', choice: 0 }],
+      [{ on: 'time' }, 'all', { do: 'return' }],
+    );
+    const single = await play({
+      ...leaderLost,
+      rate: 100,
+      steps: leaderLost.steps.map((step) => ({ ...step, delayMs: 2000 })),
+    });
+    expect([overlapping, single].map(({ verdicts }) => goalsIn(verdicts)[goal])).toEqual([false, true]);
   });
 
   it('make each node lead without a hook for that', async () => {

@@ -18,6 +18,8 @@ export interface Abilities {
   /** The contract's own faults. */
   readonly faults: readonly { readonly kind: string; readonly choice: number; readonly restarts: boolean }[];
   readonly hasLastingFaults: boolean;
+  /** Whether much that was promised about the replicas is tested only by those. */
+  readonly needsSingleFaults: boolean;
   readonly hasBackends: boolean;
   readonly isReplicated: boolean;
   readonly electsLeader: boolean;
@@ -63,6 +65,7 @@ export function abilitiesOf(controls: StepControls, generation: Generation): Abi
       ofKind.map(({ kind, restarts = false }, choice) => ({ kind, choice, restarts })),
     ),
     hasLastingFaults: generation.hasLastingFaults === true,
+    needsSingleFaults: isReplicated && (!replicas.electsLeader || generation.promisesTimes === true),
     hasBackends: (generation.backends ?? []).length > 0,
     isReplicated,
     electsLeader: replicas?.electsLeader === true,

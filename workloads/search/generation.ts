@@ -19,6 +19,8 @@ export interface Generation {
   readonly faults: readonly FaultChoice[];
   /** After one of them, the promises may allow fewer faults. The other kinds of round then have their turn first. */
   readonly hasLastingFaults?: boolean;
+  /** Some promises hold only under one of them alone, such as the time of a failover. Default: false. */
+  readonly promisesTimes?: boolean;
   readonly hooks: readonly RandomHook[];
   /** How long the service takes to react to a fault, such as an election timeout. Faults are shorter and longer than this. */
   readonly reactsWithin: Nanos;

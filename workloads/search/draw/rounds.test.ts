@@ -11,6 +11,7 @@ const least: Abilities = {
   moves: ['leave', 'return', 'slow', 'send', 'silence'],
   faults: [],
   hasLastingFaults: false,
+  needsSingleFaults: false,
   hasBackends: false,
   isReplicated: true,
   electsLeader: false,

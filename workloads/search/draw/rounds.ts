@@ -12,6 +12,7 @@ import { after, drawPalette } from './palette.ts';
 const longTrials = { share: 0.015, rounds: [4, 12] } as const;
 /** With lasting faults, the other kinds have this many rounds each before the first of those. */
 const turnsBeforeLastingFaults = 2;
+const weightOfNeededSingleFaults = 30;
 const hookIntervalsMs = [100, 300, 1000];
 
 export const possibleKinds = (abilities: Abilities): RoundKind[] =>
@@ -37,7 +38,9 @@ export function* drawRounds(abilities: Abilities, random: Random, burstMs: numbe
 /** The rounds of one trial on a fresh cluster. */
 export function drawTrial(abilities: Abilities, random: Random, burstMs: number): Round[] {
   const drawRound = createDrawer(abilities, random);
-  const kinds = weighted(possibleKinds(abilities), ({ trials }) => trials.weight);
+  const kinds = weighted(possibleKinds(abilities), (kind) =>
+    kind === singleFaults && abilities.needsSingleFaults ? weightOfNeededSingleFaults : kind.trials.weight,
+  );
   if (kinds.length === 0) return [drawBurst(abilities, random, burstMs)];
   if (random.chance(longTrials.share)) {
     const rounds = Array.from({ length: random.int(...longTrials.rounds) }, () => drawRound(random.pick(kinds)));

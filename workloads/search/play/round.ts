@@ -42,6 +42,7 @@ const beginRound = (search: Search, plan: Round): RoundState => ({
   disruptions: new Disruptions(),
   load: startLoad(search, plan),
   openHooks: new Set(),
+  lastMoveAt: search.now(),
   lastNodes: [],
 });
 
@@ -50,11 +51,13 @@ async function playStep(round: RoundState, step: Step): Promise<boolean> {
   const { search } = round;
   const { trigger, delayMs, role, move } = step;
   const random = createRandom(step.stream);
-  const start = search.now();
   const firing = await awaitTrigger(round, trigger, random.split('trigger'));
   if (trigger.on !== 'time') search.tally.count('triggers', firing === undefined ? 'that did not come' : trigger.on);
   if (delayMs > 0) await search.sleep(milliseconds(delayMs));
-  const opening = describeMoment(firing, firing === undefined ? search.now() - start : milliseconds(delayMs));
+  const opening = describeMoment(
+    firing,
+    firing === undefined ? search.now() - round.lastMoveAt : milliseconds(delayMs),
+  );
   const nodes = nodesWith(round, role, firing?.node, random.split('role'));
   let isMade = false;
   function tell(clause: string): void {
@@ -63,6 +66,7 @@ async function playStep(round: RoundState, step: Step): Promise<boolean> {
     isMade = true;
   }
   await makeMove({ round, search, step, random, nodes, tell });
+  if (isMade) round.lastMoveAt = search.now();
   if (role !== 'all') round.lastNodes = nodes;
   return isMade;
 }

@@ -39,6 +39,8 @@ export interface RoundState {
   slowLinks?: InjectedFault | undefined;
   /** The node that a step has asked to remove. Unless the answer was a success, it may still be a member. */
   removal?: { readonly node: NodeId; isCertain: boolean } | undefined;
+  /** When the last move was made. The story leaves out the others, but not the time that they waited. */
+  lastMoveAt: Nanos;
   /** The nodes of the last step that had any. */
   lastNodes: readonly NodeId[];
 }

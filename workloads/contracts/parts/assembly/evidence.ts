@@ -4,6 +4,7 @@ import { counted } from '../../../../harness/core/measure/format.ts';
 import { hasErrorKind } from '../../../../harness/core/measure/outcomes.ts';
 import type { Sought } from '../../../../harness/core/measure/situation.ts';
 import type { Completion, History, NodeId, Operation } from '../../../../harness/core/model/types.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { groupsOf } from '../../../../harness/core/util/groups.ts';
 import { calledIn } from '../../../lib/timeline.ts';
 import { describeFailedHook } from '../../../search/coverage.ts';
@@ -102,4 +103,16 @@ function requestsDuring(history: History, nemesis: string): Operation[] {
 function largerSideOf({ nodes: side, options }: Injected, nodes: readonly NodeId[]): readonly NodeId[] {
   const others = nodes.filter((node) => !side.includes(node));
   return options.between === undefined && others.length > side.length ? others : [];
+}
+
+/** Makes it a goal of a search to measure each promise that has a rule of its own. Most trials have no fault to which it applies. */
+export function measuredPromises(history: History, rules: readonly Checker[], promises: object): Sought[] {
+  if (!history.header.changed?.isTrial) return [];
+  return rules
+    .filter(({ name }) => Boolean(Reflect.get(promises, name)))
+    .map((rule) => ({
+      kind: 'not-tried',
+      because: `no trial measured the promise \`${rule.name}\``,
+      isSeen: !rule.check(history).abstained,
+    }));
 }

@@ -14,7 +14,7 @@ import { damagedMinority } from '../minority.ts';
 import { recovered, unrepairedNodes } from '../recovery.ts';
 import { onBusyHost } from '../time/busy-host.ts';
 import { triesCandidates, withValidProposal } from '../unpromised.ts';
-import { soughtEvidence } from './evidence.ts';
+import { measuredPromises, soughtEvidence } from './evidence.ts';
 import { proving } from './proofs.ts';
 
 export function scenarioOf<Promises extends object>(
@@ -46,7 +46,10 @@ export function scenarioOf<Promises extends object>(
   const mayRefuse = (history: History): readonly NodeId[] =>
     (definition.mayRefuse ?? unrepairedNodes)(history, promises);
   const recover = (controls: RecoveryControls): Promise<void> => definition.recover(controls, given);
-  const situation = situationWith((history) => soughtEvidence(history, needsAnswer));
+  const situation = situationWith((history) => [
+    ...soughtEvidence(history, needsAnswer),
+    ...measuredPromises(history, rules, promises),
+  ]);
   const waitsLong = definition.patterns.some((pattern) => 'hasSequences' in pattern);
   return {
     concurrency: 1,
