@@ -55,7 +55,8 @@ export function expectedActions(history: History, members: readonly NodeId[], ro
     const chance = sample.filter(succeeded).length / (sample.length + 1);
     if (chance === 0) return [];
     const works = isUnconditional(history, action) && calls.some(isOk) ? isOk : isAnswered;
-    const onNodes = groupsOf(served, members).flatMap((nodes) => {
+    // A follower may refuse with a conflict, which must not count as serving in the baseline alone.
+    const onNodes = groupsOf(served.filter(works), members).flatMap((nodes) => {
       const last = calls.findLast(({ node }) => nodes.includes(node));
       if (last !== undefined && last.calledAt >= healAt && works(last)) return [];
       return [{ action, nodes, chance, works, sent: load.filter(({ node }) => nodes.includes(node)).length }];
