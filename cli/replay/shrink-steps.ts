@@ -120,6 +120,6 @@ const noFailure = (): HarnessError =>
 const noRecurrence = (anomaly: string, { aborted }: AbortSignal): HarnessError =>
   new HarnessError({
     code: aborted ? 'interrupted' : 'no-match',
-    message: `These steps did not produce ${anomaly} in the simulator, on any of the seeds tried.`,
-    hint: 'Raise --limit, or count how often they fail with `pitchpole replay <history> -w sim --seeds 50`.',
+    message: `No shorter run produced ${anomaly} in the simulator, on any of the seeds tried.`,
+    hint: 'Raise --limit, or count how often the stored steps fail with `pitchpole replay <history> -w sim --seeds 50`.',
   });

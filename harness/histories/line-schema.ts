@@ -6,6 +6,26 @@
 
 import type { HistoryLine } from '../core/history/history.ts';
 import { truncate } from '../core/measure/format.ts';
+import { storedRound } from './round-schema.ts';
+import {
+  boolean,
+  count,
+  type Fields,
+  field,
+  type Issue,
+  integer,
+  isRecord,
+  json,
+  listOf,
+  number,
+  object,
+  oneOf,
+  optional,
+  record,
+  recordOf,
+  type Schema,
+  string,
+} from './schema.ts';
 
 /** Describes what is wrong with a parsed line, or returns undefined if it is a `HistoryLine`. */
 export function problemOf(line: unknown): string | undefined {
@@ -23,70 +43,9 @@ export function problemOf(line: unknown): string | undefined {
 
 export const excerpt = (raw: string): string => truncate(raw, 60);
 
-interface Issue {
-  readonly path: readonly string[];
-  readonly expected: string;
-  readonly found: unknown;
-}
-
-type Fields = Readonly<Record<string, unknown>>;
-type Schema = (value: unknown) => Issue | undefined;
 type LineSchema = (line: Fields) => Issue | undefined;
 
-const mismatch = (expected: string, found: unknown): Issue => ({ path: [], expected, found });
-const within = (name: string, issue: Issue): Issue => ({ ...issue, path: [name, ...issue.path] });
-
-const isRecord = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
-// The result of JSON.parse is always JSON, so such a field only has to be present.
-const json: Schema = (value) => (value === undefined ? mismatch('a value', value) : undefined);
-const string: Schema = (value) => (typeof value === 'string' ? undefined : mismatch('string', value));
-const boolean: Schema = (value) => (typeof value === 'boolean' ? undefined : mismatch('boolean', value));
-const number: Schema = (value) => (Number.isFinite(value) ? undefined : mismatch('number', value));
-const integer: Schema = (value) => (Number.isSafeInteger(value) ? undefined : mismatch('a whole number', value));
-const count: Schema = (value) => integer(value) ?? ((value as number) < 0 ? mismatch('0 or more', value) : undefined);
-const record: Schema = (value) => (isRecord(value) ? undefined : mismatch('object', value));
 const time = number;
-
-function optional(schema: Schema): Schema {
-  return (value) => (value === undefined ? undefined : schema(value));
-}
-
-function oneOf(...allowed: readonly unknown[]): Schema {
-  const expected = allowed.map((value) => JSON.stringify(value)).join(' or ');
-  return (value) => (allowed.includes(value) ? undefined : mismatch(expected, value));
-}
-
-function object(fields: Readonly<Record<string, Schema>>): Schema {
-  const [names, all] = [Object.keys(fields), Object.values(fields)];
-  return (value) => {
-    if (!isRecord(value)) return mismatch('object', value);
-    for (let at = 0; at < names.length; at++) {
-      const issue = field(names[at] as string, (all[at] as Schema)(value[names[at] as string]));
-      if (issue !== undefined) return issue;
-    }
-    return undefined;
-  };
-}
-
-const field = (name: string, issue: Issue | undefined): Issue | undefined => issue && within(name, issue);
-
-function firstIssue(values: object, schema: Schema): Issue | undefined {
-  for (const [name, value] of Object.entries(values)) {
-    const issue = schema(value);
-    if (issue !== undefined) return within(name, issue);
-  }
-  return undefined;
-}
-
-function listOf(schema: Schema): Schema {
-  return (value) => (Array.isArray(value) ? firstIssue(value, schema) : mismatch('array', value));
-}
-
-function recordOf(schema: Schema): Schema {
-  return (value) => (isRecord(value) ? firstIssue(value, schema) : mismatch('object', value));
-}
 
 const evidence = listOf(
   object({
@@ -118,6 +77,13 @@ const invocation = (line: Fields): Issue | undefined =>
 
 const completed = (line: Fields): Issue | undefined =>
   field('index', count(line.index)) ?? field('at', time(line.at)) ?? field('completion', completion(line.completion));
+
+const event = object({
+  at: time,
+  node: string,
+  kind: oneOf('started', 'stopped', 'killed', 'power-cut', 'paused', 'resumed', 'crashed', 'note'),
+  name: optional(string),
+});
 
 const schemas: Readonly<Record<HistoryLine['t'], LineSchema>> = {
   header: object({
@@ -203,12 +169,7 @@ const schemas: Readonly<Record<HistoryLine['t'], LineSchema>> = {
     metrics: recordOf(number),
     leads: optional(object({ term: number, termless: optional(boolean) })),
   }),
-  event: object({
-    at: time,
-    node: string,
-    kind: oneOf('started', 'stopped', 'killed', 'power-cut', 'paused', 'resumed', 'crashed', 'note'),
-    name: optional(string),
-  }),
+  event: (line) => event(line) ?? storedRound(line),
   message: object({
     id: count,
     from: string,

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { createRandom } from '../../../harness/core/util/random.ts';
+import { problemOf } from '../../../harness/histories/line-schema.ts';
 import type { Abilities } from '../abilities.ts';
 import { drawRounds, drawTrial } from './rounds.ts';
 
@@ -63,6 +64,15 @@ it('draws plain data, and mostly one round for a trial', () => {
   const trials = trialsOf(most);
   expect(JSON.parse(JSON.stringify(trials))).toStrictEqual(trials);
   expect(trials.filter(({ length }) => length === 1).length).toBeGreaterThan(400);
+});
+
+it('draws rounds that a history can store, and a misspelt step there is refused', () => {
+  const lines = trialsOf(most)
+    .flat()
+    .map((round) => ({ t: 'event', at: 0, node: '?', kind: 'note', name: 'episode', data: { round } }));
+  expect(lines.flatMap((line) => problemOf(line) ?? [])).toEqual([]);
+  const misspelt = JSON.parse(JSON.stringify(lines[0]).replace('"do":"', '"do":"x'));
+  expect(problemOf(misspelt)).toContain('`data.round.steps.0.move.do`');
 });
 
 it('goes on with load alone if no fault is allowed', () => {

@@ -1,0 +1,74 @@
+/** Validates a stored round, which a user may have edited. A step that the player does not know would test nothing. */
+import { episodeNote } from '../core/measure/episodes.ts';
+import { unknownNode } from '../core/model/types.ts';
+import type { Move, Trigger } from '../core/search/round.ts';
+import {
+  boolean,
+  count,
+  type Fields,
+  type Issue,
+  listOf,
+  number,
+  object,
+  oneOf,
+  optional,
+  string,
+  variants,
+} from './schema.ts';
+
+const trigger = variants<Trigger['on']>('on', {
+  time: {},
+  acknowledgement: {},
+  leader: {},
+  file: { calls: listOf(string), nth: count },
+  line: {},
+  message: { nth: count },
+});
+
+const crash = oneOf('kill', 'power');
+
+const move = variants<Move['do']>('do', {
+  leave: { by: oneOf('partition', 'pause', 'kill', 'power'), othersReturn: boolean },
+  return: {},
+  restart: { by: crash },
+  'restart-without': { by: crash },
+  cut: { what: oneOf('deaf', 'mute', 'link') },
+  hold: {},
+  stall: {},
+  slow: { byMs: number },
+  send: { what: oneOf('requests', 'reads'), count },
+  silence: {},
+  hook: { name: string },
+  'change-members': {},
+  damage: { by: oneOf('bit-flip', 'cut-short', 'wipe') },
+  'crash-at-site': {},
+  fault: { kind: string, choice: count },
+});
+
+const role = oneOf(
+  'leader',
+  'follower',
+  'any',
+  'all',
+  'followers',
+  'cause',
+  'same',
+  'longest-away',
+  'last-returned',
+  'backend',
+);
+
+const round = object({
+  kind: string,
+  stream: count,
+  rate: number,
+  hooksEveryMs: optional(number),
+  steps: listOf(object({ stream: count, trigger, delayMs: number, role, move })),
+  ending: oneOf('read', 'each-leads', 'each-leaves'),
+});
+
+const startOfRound = object({ data: object({ round: optional(round) }) });
+
+/** Takes any event. A node's own note may have the same name. */
+export const storedRound = (event: Fields): Issue | undefined =>
+  event.name === episodeNote && event.node === unknownNode ? startOfRound(event) : undefined;
