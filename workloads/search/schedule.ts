@@ -5,7 +5,7 @@ import type { StepControls } from '../../harness/core/model/steps.ts';
 import type { Nanos } from '../../harness/core/model/types.ts';
 import type { Round } from '../../harness/core/search/round.ts';
 import type { Abilities } from './abilities.ts';
-import { drawRounds, drawTrial, firstKinds } from './draw/rounds.ts';
+import { drawRounds, drawTrial, drawTrialsInARow, firstKinds } from './draw/rounds.ts';
 import { burst } from './load.ts';
 
 export interface RoundSchedule {
@@ -29,7 +29,9 @@ export function scheduleRounds(controls: StepControls, abilities: Abilities): Ro
   const burstMs =
     Math.min(burst.shareOfRun * controls.duration, isReplicated ? longestBurst.replicated : longestBurst.usual) / 1e6;
   const random = faultRandom.split('rounds');
-  const drawn = drawRounds(abilities, random, burstMs);
+  // On containers, two long trials run side by side on successive seeds. One of them stands in for the simulator's short trials.
+  const isLikeShortTrials = isTrial && isReplicated && controls.soFar().header.seed % 2 === 0;
+  const drawn = (isLikeShortTrials ? drawTrialsInARow : drawRounds)(abilities, random, burstMs);
 
   if (repeated !== undefined) {
     const rounds = stored ?? [from(repeated, drawn).next().value as Round];

@@ -23,16 +23,16 @@ export interface Palette {
   way(): string;
   /** Any step with its follow-ups. An outage often comes several times in a row, as when each new leader is lost in the same way. */
   anySteps(): Draft[];
-  /** What happens at a node just after a step has hit it: mostly requests or hooks that it can no longer finish. */
+  /** What happens just after a step has hit a node: requests and hooks that it can no longer finish, or hooks that it misses. */
   followUps(): Draft[];
 }
 
 const triggerWeights: Weights<Trigger['on']> = { acknowledgement: 6, leader: 5, time: 2, file: 1, line: 1, message: 1 };
-const roleWeights: Weights<Role> = { leader: 6, cause: 2, follower: 1, any: 1, 'last-returned': 1 };
+const roleWeights: Weights<Role> = { leader: 6, cause: 2, follower: 2, any: 1, 'last-returned': 1 };
 /** These come between the outages. */
 const moveWeights = {
   stall: 4,
-  'restart-without': 2,
+  'restart-without': 3,
   hook: 2,
   send: 2,
   restart: 2,
@@ -51,6 +51,7 @@ const shares = {
   atOnce: 0.35,
 };
 const mostRequests = 16;
+const mostHookCalls = 3;
 const repetitions = [1, 1, 1, 3, 4];
 
 export const after = (delayMs: number, role: Role, move: Move): Draft => ({
@@ -73,9 +74,10 @@ export function drawPalette(abilities: Abilities, random: Random): Palette {
   const ways = ['partition', ...otherWays];
   const followUpShares = {
     requests: random.pick([0, 0.5, 1, 1]),
-    hook: abilities.hooks.length > 0 ? random.pick([0, 0, 0.5]) : 0,
+    hook: abilities.hooks.length > 0 ? random.pick([0, 0, 0.7]) : 0,
     members: abilities.moves.includes('change-members') ? random.pick([0, 0, 0, 0.5]) : 0,
   };
+  const hookRole = random.pick<Role>(['same', 'leader']);
   const inMs = (reactions: number): number => Math.round(10 * reactions * abilities.reactsWithinMs) / 10;
 
   const palette: Palette = {
@@ -100,7 +102,9 @@ export function drawPalette(abilities: Abilities, random: Random): Palette {
       const drafts: Draft[] = [];
       if (random.chance(followUpShares.requests)) drafts.push(after(0, 'same', requests(random)));
       if (random.chance(followUpShares.members)) drafts.push(after(0, 'same', { do: 'change-members' }));
-      if (random.chance(followUpShares.hook)) drafts.push(after(palette.upTo(0.5), 'same', anyHook(palette)));
+      for (let call = 0; call < mostHookCalls && random.chance(followUpShares.hook); call++) {
+        drafts.push(after(palette.upTo(1), hookRole, anyHook(palette)));
+      }
       return drafts;
     },
   };

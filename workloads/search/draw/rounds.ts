@@ -35,6 +35,11 @@ export function* drawRounds(abilities: Abilities, random: Random, burstMs: numbe
   for (;;) yield* cycle.length === 0 ? [drawBurst(abilities, random, burstMs)] : random.shuffle(cycle).map(drawRound);
 }
 
+/** The rounds of short trials, one after another on one cluster. */
+export function* drawTrialsInARow(abilities: Abilities, random: Random, burstMs: number): IterableIterator<Round> {
+  for (;;) yield* drawTrial(abilities, random, burstMs);
+}
+
 /** The rounds of one trial on a fresh cluster. */
 export function drawTrial(abilities: Abilities, random: Random, burstMs: number): Round[] {
   const drawRound = createDrawer(abilities, random);
