@@ -1,4 +1,5 @@
 /** Runs trials on successive seeds until the time is over. It keeps their totals, and the first trial of each distinct failure. */
+import { setMaxListeners } from 'node:events';
 import { anomaliesTitle, counted, formatCount, formatDuration } from '../../core/measure/format.ts';
 import type { DistinctFailure, RunResult, Search, Shard, ShrunkRun } from '../../core/model/finding.ts';
 import type { Nanos } from '../../core/model/types.ts';
@@ -58,6 +59,8 @@ export async function searchByTrials(
   const timeLeft = (): Nanos => (plan.kind === 'timed' ? plan.time - elapsedMs() * 1e6 : Number.POSITIVE_INFINITY);
   const stopsAtFailure = plan.kind === 'timed' && !plan.keepGoing;
   const end = new AbortController();
+  // Each lane listens.
+  setMaxListeners(0, end.signal);
   let begun = 0;
   let totals = noTrials;
   let verified = noneVerified;

@@ -154,7 +154,7 @@ async function trial(context: Context, { seed, limitMs }: TaskOf<'trial'>): Prom
   const timeout = limitMs === undefined ? undefined : AbortSignal.timeout(limitMs);
   const signal = timeout && context.signal ? AbortSignal.any([timeout, context.signal]) : (timeout ?? context.signal);
   const result = await runTest({ ...context, signal }, { seed });
-  if ('kind' in result) return result;
+  if ('kind' in result) return timeout?.aborted ? { kind: 'overdue' } : result;
   const { history, interrupted: _, ...run } = withFewAnomalies(result);
   return { kind: 'trial', run: run.valid === 'invalid' ? { ...run, history } : run, totals: totalsOf(run, history) };
 }

@@ -46,7 +46,7 @@ export type Task = TaskBase &
         /** Performs one run of a search. Only a failed one is returned with its history. */
         readonly kind: 'trial';
         readonly seed: number;
-        /** After this much real time, the run ends as a crash. */
+        /** After this much real time, the run is given up as `overdue`. */
         readonly limitMs?: number;
       }
     | ({ readonly kind: 'shrink' } & ShrinkTask)
@@ -157,6 +157,7 @@ export interface CrashResult {
 }
 
 export type TaskResult =
+  | { readonly kind: 'overdue' }
   | SearchResult
   | VerifyResult
   | RecordResult
