@@ -65,6 +65,7 @@ const seconds: Readonly<Record<string, number>> = {
   'bench/generated': 780,
   'bench/linux': 240,
   'bench/models': 20,
+  'bench/planted': 180,
   'bench/published': 120,
   'bench/rewind': 120,
   'bench/simulator': 120,

@@ -128,6 +128,7 @@ function benchmarkPieces(firstSeed: number): Piece[] {
     smoke('generated', bench('generated')),
     smoke('linux', bench('linux', 'speed')),
     smoke('models', bench('models', 'rate-limit', '--seconds', '10')),
+    smoke('planted', bench('planted', 'vote-longest-log', '--seeds', '1')),
     smoke('published', bench('published', 'nedb-power-loss', '--scenario', 'generated', '--seeds', '1')),
     smoke(
       'containers',

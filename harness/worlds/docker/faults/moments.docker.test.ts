@@ -80,7 +80,7 @@ test('a watch of files outlasts a watch of sites', async () => {
   stop?.();
 });
 
-test('a slice of held packets does not spoil the probe of another fault', async () => {
+test('a slice of held packets does not fail the probe of another fault', async () => {
   const hold = await world.cluster.inject({ kind: 'hold', grudge: new Map([['n2', ['n1']]]), isAtReceiver: true });
   let isProbing = true;
   const healing = (await cut('n2', 'n1')).heal().finally(() => {
