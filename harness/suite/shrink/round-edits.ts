@@ -37,7 +37,7 @@ export const fewerRounds = (rounds: readonly Round[]): Edit[] =>
     return { name: `${round.stream} at ${distance}`, gain: 1, risk: 0.1 / distance ** 2, of: round, change: 'drop' };
   });
 
-/** About so many steps are needed for a failure. */
+/** The typical number of steps that a failure needs. */
 const usualSteps = 2.5;
 
 export function fewerSteps(rounds: readonly Round[]): Edit[] {

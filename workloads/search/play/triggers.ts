@@ -17,7 +17,7 @@ export interface Firing {
 const patience = { leader: 4, activity: 2 };
 /** The chance that a line fires when it is first seen. */
 const newLineShare = 0.4;
-/** So many requests cause about a dozen messages and syncs. */
+/** Enough for the dozen messages or syncs that a trigger may wait for. */
 const maxRequests = 3;
 
 /** Resolves to undefined for a plain time, and if the trigger does not come or this world cannot see it. */
