@@ -8,7 +8,7 @@ import { goalsIn } from '../../harness/core/measure/situation.ts';
 import { seconds } from '../../harness/core/model/define.ts';
 import type { FailurePattern } from '../../harness/core/model/target.ts';
 import { measuresOf, untestedOf } from '../../harness/core/model/verdict.ts';
-import { searchCoverageOf } from '../../harness/core/search/coverage.ts';
+import { addCoverage, missedGoals, searchCoverageOf } from '../../harness/core/search/coverage.ts';
 import {
   type Ending,
   type Move,
@@ -249,6 +249,16 @@ describe('`cas` and `delete`', () => {
     expect(untestedOf((await run({ duration: seconds(1) }, { ...store, read })).verdicts)).toContain(
       'no read reached n2',
     );
+  });
+
+  it('lets no other trial make up for a node that stopped answering', async () => {
+    const store = storeWith('none');
+    const read = (call: ContractCall) =>
+      call.node === 'n2' && call.key !== 'first' ? Promise.reject(new Error('stuck')) : store.read(call);
+    const round = roundOf('read', [served, 'any', swap]);
+    const trials = [await play(round, { ...store, read }), await play(round, storeWith('none'))];
+    const total = trials.flatMap(({ history }) => searchCoverageOf(history) ?? []).reduce(addCoverage);
+    expect(missedGoals(total)).toContain('n2 did not answer the last audit');
   });
 
   it('fails a node whose version of one key differs, which only the audit reads', async () => {

@@ -90,11 +90,11 @@ function goalsOfMoves({ tally, sites, cluster, generation }: Search, abilities: 
   return goals;
 }
 
-const goalsOfReads = ({ generation, readUntil, tally }: Search): Goal[] =>
-  (generation.replicas?.readers ?? []).flatMap((node): Goal[] => [
-    [`no read reached ${node}`, readUntil.has(node)],
-    [`${node} did not answer the last audit`, !tally.unanswered.includes(node)],
-  ]);
+const goalsOfReads = ({ generation, readUntil, tally }: Search): Goal[] => [
+  ...(generation.replicas?.readers ?? []).map((node): Goal => [`no read reached ${node}`, readUntil.has(node)]),
+  // Never listed as reached, so that no other trial makes up for a node that may be stuck.
+  ...tally.unanswered.map((node): Goal => [`${node} did not answer the last audit`, false]),
+];
 
 const goalsOfHooks = (calls: readonly HookOutcome[]): Goal[] =>
   groupsOf(calls, ({ action }) => action).map((same) => [
