@@ -2,7 +2,7 @@
  * How many published bugs of other people's software the contracts find. A bug counts as found if, on most seeds, the
  * affected release fails with its symptom in a scenario in which the fixed one does not. Any failure of a fixed release is a false
  * alarm, unless a script confirms it. `--proof` runs those scripts, without pitchpole. A case named `current-*` or `control-*` has only
- * one release. It needs npm, pip, go, cargo, mvn and a JDK, and some proofs need a Redis at `REDIS_URL`. Those in shell need root,
+ * one release. It needs npm, pip, go, cargo, micromamba, mvn and a JDK, and some proofs need a Redis at `REDIS_URL`. Those in shell need root,
  * strace and mkfs.xfs. A run with an error or without a result is a miss, and makes the exit code 1.
  *
  * `--search` gives each run of `generated` that much real time. `--world sim` runs the named cases in the simulator, and by default
@@ -20,11 +20,13 @@ import { join, parse } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { SuiteResult } from '../api/index.ts';
 import type { Unpromised } from '../harness/core/model/verdict.ts';
+import { connectEngine } from '../harness/worlds/docker/engine/engine.ts';
+import { referenceOf, targetImage } from '../harness/worlds/docker/images/images.ts';
 import { proposedIn } from '../reports/unpromised.ts';
 import { provideImages } from '../test/examples/images.ts';
 import { program } from '../test/testing/program.ts';
 import { type Case, type Release, readCases, releasesOf } from './published/case.ts';
-import { install } from './published/install.ts';
+import { install, recipeOf } from './published/install.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -65,6 +67,9 @@ if (values.proof) {
 } else {
   if (values.world === 'docker')
     await provideImages(['node:lts-slim', 'python:3.11-slim', 'postgres:15', 'redis:7'], console.log);
+  for (const one of cases.filter(({ KIND }) => KIND === 'deb')) {
+    for (const release of releasesOf(one)) await targetImage(recipeOf(one, release), { engine: connectEngine() });
+  }
   const results = cases.map(measure);
   const found = results.filter(({ isFound }) => isFound).length;
   const alarms = results.filter(({ hasFalseAlarm }) => hasFalseAlarm).length;
@@ -116,7 +121,12 @@ function runRelease(one: Case, release: Release, seed: string): Result {
   const flags = [...flagsFor(one), '--seed', seed, '--reporter', 'list', '--results', results];
   const { stdout, stderr } = spawnSync(process.execPath, [program, 'run', ...flags], {
     cwd: project,
-    env: { ...process.env, SETTINGS_ONLY: String(values['settings-only']) },
+    env: {
+      ...process.env,
+      SETTINGS_ONLY: String(values['settings-only']),
+      RELEASE: release,
+      ...(one.KIND === 'deb' && { IMAGE: referenceOf(recipeOf(one, release)) }),
+    },
     encoding: 'utf8',
   });
   writeFileSync(`${results}.log`, stderr + stdout);
@@ -183,6 +193,8 @@ function prove(one: Case): void {
       go: `./server ${parse(script).name}`,
       cargo: `./server ${parse(script).name}`,
       maven: `java -cp '.:jars/*' ${parse(script).name}`,
+      conda: `node ${script}`,
+      deb: `node ${script}`,
     }[one.KIND];
     const command = script.endsWith('.sh') ? `bash ${script}` : inItsLanguage;
     for (const release of releasesOf(one)) {

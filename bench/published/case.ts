@@ -15,16 +15,19 @@ const failures = z
   .transform((source) => new RegExp(source));
 
 const fields = z.strictObject({
-  KIND: z.enum(['npm', 'pip', 'go', 'maven', 'cargo']),
+  /** `conda` installs from conda-forge into `/app/env`. `deb` builds an image with Debian's packages. */
+  KIND: z.enum(['npm', 'pip', 'go', 'maven', 'cargo', 'conda', 'deb']),
   /** A Node.js library other than a store. Its config has `programs`, for `--world sim`. */
   SIMULATED: z.stringbool().default(false),
   /** The folder with the service's source, relative to `kit`, if it is shared. */
   SERVER: z.string().optional(),
   AFFECTED: packages,
-  /** Empty while the bug is open. */
+  /** Empty while the bug is open. If a setting avoids the bug, this repeats `AFFECTED`, and the config reads `isControl`. */
   FIXED: packages,
   /** What both releases need too. */
   ALSO: packages,
+  /** The npm packages that the config imports, if it needs other versions than this repository has. */
+  CLIENT: packages,
   /** A release of pip has no wheel. Its dependencies must then be listed. */
   FROM_SOURCE: z.stringbool().default(false),
   /** The only pattern to run. Default: all. */

@@ -4,11 +4,13 @@ import { createHash } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { ImageRecipe } from '../../harness/core/model/target.ts';
 import type { Case, Release } from './case.ts';
 
 const kit = fileURLToPath(new URL('./kit', import.meta.url));
 const javaModules =
   'java.base,java.logging,java.naming,java.net.http,java.security.jgss,java.security.sasl,jdk.httpserver,jdk.management,jdk.unsupported';
+const npmFlags = ['--ignore-scripts', '--no-audit', '--no-fund', '--legacy-peer-deps'];
 const cargoManifest = `[package]
 name = "server"
 edition = "2021"
@@ -26,12 +28,19 @@ export interface Installed {
   readonly project: string;
 }
 
-export function install(
-  { name, folder, KIND, SERVER, AFFECTED, FIXED, ALSO, FROM_SOURCE }: Case,
-  release: Release,
-): Installed {
-  const packages = [...(release === 'fixed' ? FIXED : AFFECTED), ...ALSO];
-  const digest = createHash('sha256').update(packages.join(' ')).digest('hex').slice(0, 8);
+/** The image of a case of the kind `deb`. Cases with the same packages share it. */
+export const recipeOf = (one: Case, release: Release): ImageRecipe => ({
+  name: 'published',
+  packages: packagesOf(one, release),
+});
+
+export function install(one: Case, release: Release): Installed {
+  const { name, folder, KIND, SERVER, CLIENT, FROM_SOURCE } = one;
+  const packages = packagesOf(one, release);
+  const digest = createHash('sha256')
+    .update([...packages, ...CLIENT].join(' '))
+    .digest('hex')
+    .slice(0, 8);
   const root = resolve('.pitchpole/bench/published', `${name}-${release}-${digest}`);
   const app = join(root, 'app');
   const project = join(root, 'cases', name);
@@ -46,9 +55,10 @@ export function install(
   };
   const marker = join(root, 'installed');
   if (!existsSync(marker)) {
+    if (CLIENT.length > 0) run('npm', 'install', ...npmFlags, '--no-save', '--prefix', root, ...CLIENT);
     if (KIND === 'npm') {
       writeFileSync(join(app, 'package.json'), '{}\n');
-      run('npm', 'install', '--ignore-scripts', '--no-audit', '--no-fund', '--legacy-peer-deps', ...packages);
+      run('npm', 'install', ...npmFlags, ...packages);
     } else if (KIND === 'pip') {
       // pip builds a source package for another Python only without its dependencies.
       const platform = ['--python-version', '3.11', ...(FROM_SOURCE ? ['--no-deps'] : ['--only-binary', ':all:'])];
@@ -59,7 +69,19 @@ export function install(
     } else if (KIND === 'cargo') {
       writeFileSync(join(app, 'Cargo.toml'), cargoManifest);
       run('cargo', 'add', ...packages);
-    } else {
+    } else if (KIND === 'conda') {
+      run(
+        'micromamba',
+        'create',
+        '-y',
+        '-p',
+        join(app, 'env'),
+        '--override-channels',
+        '-c',
+        'conda-forge',
+        ...packages,
+      );
+    } else if (KIND === 'go') {
       if (!existsSync(join(app, 'go.mod'))) run('go', 'mod', 'init', 'service');
       run('go', 'get', ...packages);
     }
@@ -80,6 +102,10 @@ export function install(
     run('javac', '-nowarn', '-cp', 'jars/*', ...readdirSync(app).filter((file) => file.endsWith('.java')));
   }
   return { app, project };
+}
+
+function packagesOf({ AFFECTED, FIXED, ALSO }: Case, release: Release): string[] {
+  return [...(release === 'fixed' ? FIXED : AFFECTED), ...ALSO];
 }
 
 /** Lists the jars to copy, so that Maven starts only once. Each is given as `group:artifact:version`. */

@@ -24,6 +24,18 @@ export const java = (): SystemContainer => ({
   command: ['/jre/bin/java', '-XX:TieredStopAtLevel=1', '-cp', '/app:/app/jars/*', 'Server'],
 });
 
+/** A program of a case of the kind `conda`. */
+export const conda = (program: string, ...args: string[]): SystemContainer => ({
+  ...app,
+  command: [`/app/env/bin/${program}`, ...args],
+});
+
+/** A command in the image of a case of the kind `deb`. The packages' install scripts may not have run. */
+export const debian = (...command: string[]): SystemContainer => ({ ...app, image: process.env.IMAGE ?? '', command });
+
+/** Whether this is the run that must pass, for a case in which a setting avoids the bug. */
+export const isControl = process.env.RELEASE === 'fixed';
+
 export const postgres = (): SystemContainer => ({
   image: 'postgres:15',
   environment: { POSTGRES_PASSWORD: 'test' },
