@@ -24,6 +24,7 @@ import {
 } from '../harness/worlds/process/client-program.ts';
 import { checkers as builtInCheckers } from '../targets/built-ins.ts';
 import { createChecker } from '../targets/public-checkers.ts';
+import { workloadPattern } from '../workloads/contracts/parts/workload/pattern.ts';
 import { type RunConfig, type RunOptions, withCurrentNames } from './run-options.ts';
 
 /** A `Service` whose durations may be text. */
@@ -58,7 +59,8 @@ export function defineService(service: ServiceInput): Target {
     ...defined({ faults: faults && resolveFaults(faults), scenario: scenario && resolveScenario(scenario) }),
   } as Service;
   // A status endpoint may not read the role and the term atomically, so one sample proves nothing.
-  return createService(resolved, builtInCheckers['split-brain']({ signs: 2 }));
+  const leaderCheck = builtInCheckers['split-brain']({ signs: 2 });
+  return createService(resolved, { leaderCheck, searchPattern: workloadPattern });
 }
 
 function resolveFaults(faults: NonNullable<ServiceInput['faults']>): Service['faults'] {

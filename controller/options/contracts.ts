@@ -1,4 +1,6 @@
 /** The settings for the patterns of `implements`, whose load, faults and length come from the promises. */
+import { searchHintFor } from '../../harness/assembly/search-tests.ts';
+import { serviceIn } from '../../harness/assembly/suite.ts';
 import { formatDuration } from '../../harness/core/measure/format.ts';
 import type { Control } from '../../harness/core/model/target.ts';
 import type { Nanos } from '../../harness/core/model/types.ts';
@@ -72,6 +74,12 @@ export function underList(
   if (!list || omitted.length === chosen.length) return chosen;
   for (const { pattern } of omitted) log(`A run also includes ${pattern.id}. Name it to list its points.`);
   return chosen.filter((one) => !omitted.includes(one));
+}
+
+/** Says for each chosen service that has only tests under load how it gets the search. */
+export function searchHints(chosen: readonly SelectedPattern[]): string[] {
+  const services = new Set(chosen.flatMap(({ target }) => serviceIn(target) ?? []));
+  return [...services].flatMap((service) => searchHintFor(service) ?? []);
 }
 
 /** In real time, a promise such as a lease of an hour would otherwise occupy the machine for a day. */

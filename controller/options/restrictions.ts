@@ -131,7 +131,7 @@ export const restrictions: readonly Restriction[] = [
     notFor: ['load', 'steps', 'contract', 'points', 'process'],
     refusesFlag: 'all',
     problem: () => 'does not apply: none of the chosen tests generates histories',
-    hint: 'Remove it, or choose the pattern `generated` of a service with `implements`.',
+    hint: 'Remove it, or choose the pattern `generated`, which a service gets from `implements`, or from `clients` and `survives`.',
   },
   {
     settings: ['seeds', 'repeat'],

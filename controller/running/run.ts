@@ -18,7 +18,7 @@ import {
 } from '../lookup.ts';
 import { settleWithNames } from '../maelstrom/node-names.ts';
 import { asProgram } from '../maelstrom/options.ts';
-import { scenarioList, underFlags, underList, withinBudget, withScenario } from '../options/contracts.ts';
+import { scenarioList, searchHints, underFlags, underList, withinBudget, withScenario } from '../options/contracts.ts';
 import { overridesOf, type ResolvedSettings, type Settings } from '../options/options.ts';
 import {
   ignoredSettings,
@@ -132,6 +132,7 @@ export async function runSelection(context: Context, request: Request): Promise<
     if (untested !== undefined)
       log(`Warning: \`${name}\` is untested: ${untested}. If it fails, suspect its definition first.`);
   }
+  for (const hint of searchHints(wanted)) log(hint);
   const downloaded = await prepareEach(wanted, (target, own) => {
     refuseUninstalled(target);
     refuseScenarios(own, project, settings);

@@ -30,17 +30,24 @@ import { programsOf, withContainers, worldsOf } from './containers.ts';
 import { sharedWithContracts, testsOfContracts } from './contract-tests.ts';
 import { scenarioKeys, serviceKeys } from './keys.ts';
 import { patternsOf } from './load-tests.ts';
+import { type SearchPattern, searchTestsOf } from './search-tests.ts';
 import { applicationOfSuite } from './suite.ts';
+
+/** The parts of other folders that a service may need. */
+interface BuiltIns {
+  /** The checker that `leads` turns on. */
+  readonly leaderCheck: Checker;
+  readonly searchPattern: SearchPattern;
+}
 
 /**
  * Defines a target for a service that runs in containers, in the simulator, or in both.
  *
- * @param leaderCheck the checker that `leads` turns on
- * @param size the number of nodes in the tests of `implements`. Default: that of the definition
+ * @param size the number of nodes in the tests of `implements` and `survives`. Default: that of the definition
  */
 export function defineService(
   definition: Service,
-  leaderCheck?: Checker,
+  builtIns?: BuiltIns,
   size?: number,
 ): Target & { readonly definition: Service } {
   refuseUnknownKeys('`defineService`', definition, Object.keys(serviceKeys));
@@ -84,7 +91,15 @@ export function defineService(
   const hasLoadTests =
     application?.isChecked !== false ||
     [service.faults, service.clients, service.hooks, service.scenario].some((option) => option !== undefined);
-  const patterns = patternsOf({ ...service, worlds, clients, leaderCheck }, services);
+  const tested = { ...service, worlds, clients, leaderCheck: builtIns?.leaderCheck };
+  const hasPromises = contracts.length > 0 || service.survives !== undefined;
+  const layout = {
+    nodes: size === undefined ? members : Object.keys(nodes.roles(size)),
+    clientNodes: hasPromises ? clientNodesOf(nodes.roles(size ?? nodes.defaultNodes)) : [],
+  };
+  const resized = { ...tested, scenario: { ...service.scenario, ...defined({ nodes: size }) } };
+  const searches = builtIns === undefined ? [] : searchTestsOf(service, resized, layout, builtIns.searchPattern);
+  const patterns = [...patternsOf(tested, services), ...searches];
   const general: Pick<Target, 'patterns' | 'optionalPatterns'> =
     application && workload
       ? withPointTests({ name, worlds, patterns }, application, workload.name, hasLoadTests)
@@ -95,8 +110,7 @@ export function defineService(
       worlds,
       stubs,
       contracts,
-      nodes: size === undefined ? members : Object.keys(nodes.roles(size)),
-      clientNodes: contracts.length === 0 ? [] : clientNodesOf(nodes.roles(size ?? nodes.defaultNodes)),
+      ...layout,
       hasHelpers: () => helperIds().length > 0,
       hasLeads: leads !== undefined,
       http: service.http ?? {},
@@ -113,7 +127,7 @@ export function defineService(
     worlds,
     ...nodes,
     ...defined({ leads, workloads: workloads.length === 0 ? undefined : workloads }),
-    ...(contracts.length > 0 &&
+    ...(hasPromises &&
       typeof service.nodes === 'number' && {
         withNodes(count: number) {
           const {
@@ -121,7 +135,7 @@ export function defineService(
             optionalPatterns = [],
             workloads = [],
             clients,
-          } = defineService(definition, leaderCheck, count);
+          } = defineService(definition, builtIns, count);
           return { patterns, optionalPatterns, workloads, clients };
         },
       }),
@@ -153,7 +167,7 @@ export function defineService(
 }
 
 function callingHooks(
-  { hooks, http, faults }: Service,
+  { hooks, http, faults, survives }: Service,
   clients: Readonly<Record<string, ClientFactory>>,
 ): typeof clients {
   if (hooks === undefined) return clients;
@@ -164,7 +178,7 @@ function callingHooks(
       "Move them into the contract's options.",
     );
   }
-  if (faults !== undefined && !Object.values(faults).flat().includes('hooks')) {
+  if (survives === undefined && faults !== undefined && !Object.values(faults).flat().includes('hooks')) {
     throw mistake(
       'No test in `faults` calls the `hooks`.',
       "Add one, such as `faults: { compaction: ['hooks', 'kill'] }`.",

@@ -1,10 +1,12 @@
 /** The keys that `defineService` accepts. */
 
 import type { Scenario } from '../core/model/target.ts';
+import { promiseKeys } from '../service/promises.ts';
 import type { Service } from '../service/service.ts';
 
 /** A record, so that the type checker notices a missing key. `composeFile` provides `services`. */
 export const serviceKeys: Readonly<Record<keyof Service | 'services', 0>> = {
+  ...promiseKeys,
   name: 0,
   nodes: 0,
   clientNodes: 0,

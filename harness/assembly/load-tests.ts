@@ -17,11 +17,12 @@ import type { JsonObject, Nanos, NodeId, VariantSettings, WorldKind } from '../c
 import type { Checker } from '../core/model/verdict.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import type { Accepted } from '../service/accept.ts';
-import { hookRules, hooksWorked, type ServiceHooks } from '../service/hooks.ts';
+import { hookRules, hooksWorked, memberHooks, type ServiceHooks } from '../service/hooks.ts';
 import type { HttpClient } from '../service/http-client.ts';
+import type { ServicePromises } from '../service/promises.ts';
 
 /** The part of a `Service` that decides which tests it gets. */
-interface TestedService extends Pick<System, 'container' | 'helpers'> {
+export interface TestedService extends Pick<System, 'container' | 'helpers'>, Pick<ServicePromises, 'survives'> {
   readonly name: string;
   readonly worlds: readonly WorldKind[];
   readonly clients: Readonly<Record<string, ClientFactory | HttpClient>>;
@@ -43,6 +44,10 @@ interface Test {
   readonly duration: Nanos;
 }
 
+interface Plan extends Test, Pick<Scenario, 'concurrency' | 'rate'> {
+  readonly aimsReads: boolean;
+}
+
 const load = {
   settle: seconds(1),
   recoverWithin: seconds(60),
@@ -62,14 +67,22 @@ export function patternsOf(
   // Every node that serves clients needs one of its own, and one more for aimed reads.
   const clientsOf = (workload: string): number =>
     Math.max(6, nodes.length) + (aimsReads(service, workload) ? nodes.length : 0);
-  // The workload of a service's actions is called `<service>/actions`.
-  const prefixOf = (workload: string): string => (workloads.length > 1 ? `${workload.split('/').at(-1)}-` : '');
   return workloads.flatMap((workload) =>
     tests.map(([name, test]) =>
-      patternOf(service, workload, `${prefixOf(workload)}${name}`, { concurrency: clientsOf(workload), ...test }),
+      patternOf(service, workload, testNameOf(service, workload, name), {
+        concurrency: clientsOf(workload),
+        ...test,
+        // An action costs more than a read or a write, may be sent twice, and often leaves work for a queue.
+        rate: workload === actionsWorkload(service.name) ? 50 : 100,
+        aimsReads: aimsReads(service, workload),
+      }),
     ),
   );
 }
+
+/** Begins with the workload if there are several. That of a service's actions is called `<service>/actions`. */
+export const testNameOf = ({ clients }: TestedService, workload: string, test: string): string =>
+  Object.keys(clients).length > 1 ? `${workload.split('/').at(-1)}-${test}` : test;
 
 function aimsReads({ scenario }: TestedService, workload: string): boolean {
   const { readShare, aimedReads = readShare !== 0 } = scenario?.workloadOptions ?? {};
@@ -94,7 +107,9 @@ function testsOf(service: TestedService, nodes: readonly NodeId[]): Readonly<Rec
   const takeover = isStore && service.leads !== undefined && nodes.length > 1 ? ['takeover'] : [];
   const { faults = ['none', 'kill', 'pause', ...(hasLinks ? ['partition', 'links'] : []), ...takeover] } = service;
   const rounds = roundsOf(service, nodes.length);
-  const hooks: FaultPlan | undefined = service.hooks && { parallel: hookRules(service.hooks) };
+  const isForSearch = (hook: string): boolean => service.survives !== undefined && memberHooks.includes(hook);
+  const hookNames = Object.keys(service.hooks ?? {}).filter((hook) => !isForSearch(hook));
+  const hooks: FaultPlan | undefined = hookNames.length === 0 ? undefined : { parallel: hookRules(hookNames) };
   const testOf = (name: string): Test => {
     if (name === 'none' || name === 'calm') return { faults: [], duration: usualDuration };
     if (name === 'hooks' && hooks !== undefined) return { faults: [hooks], duration: usualDuration };
@@ -215,24 +230,31 @@ function inRounds(steps: readonly Step[]): Test {
   };
 }
 
-function patternOf(
-  service: TestedService,
-  workload: string,
-  test: string,
-  plan: Test & Pick<Scenario, 'concurrency'>,
-): FailurePattern {
-  const { name, worlds, clients, inspect, scenario, accept } = service;
+export function loadScenarioOf(service: TestedService, workload: string, { aimsReads, ...plan }: Plan): Scenario {
+  const { clients, inspect, scenario, accept } = service;
   const client = clients[workload] as ClientFactory & Partial<HttpClient>;
   const workloadOptions = {
     ...(client.actions?.includes('cas') === false ? { casShare: 0 } : {}),
-    ...(aimsReads(service, workload) ? { aimedReads: true } : {}),
+    ...(aimsReads ? { aimedReads: true } : {}),
     ...scenario?.workloadOptions,
   };
-  // An action costs more than a read or a write, may be sent twice, and often leaves work for a queue.
-  const rate = workload === actionsWorkload(name) ? 50 : 100;
   // Without `inspect`, a sample only shows that the node is up.
   const observeEvery = inspect === undefined ? seconds(1) : milliseconds(250);
   const callsHooks = plan.faults.flatMap(nemesesOf).includes(hookFault);
+  return {
+    ...load,
+    ...plan,
+    observeEvery,
+    workload,
+    acceptedCrashes: accept?.crashes ?? [],
+    ...scenario,
+    checkers: [...checkersOf(service), ...(callsHooks ? [hooksWorked] : [])],
+    workloadOptions,
+  };
+}
+
+function patternOf(service: TestedService, workload: string, test: string, plan: Plan): FailurePattern {
+  const { name, worlds } = service;
   const isBaseline = plan.faults.length === 0;
   return {
     id: `${name}/${test}`,
@@ -247,17 +269,7 @@ function patternOf(
       {
         name: test,
         about: isBaseline ? 'The workload without faults' : `The workload under ${test}`,
-        scenario: {
-          ...load,
-          ...plan,
-          rate,
-          observeEvery,
-          workload,
-          acceptedCrashes: accept?.crashes ?? [],
-          ...scenario,
-          checkers: [...checkersOf(service), ...(callsHooks ? [hooksWorked] : [])],
-          workloadOptions,
-        },
+        scenario: loadScenarioOf(service, workload, plan),
       },
     ],
   };

@@ -4,6 +4,7 @@ import { publishedBy, reservePorts } from '../record/capture/ports.ts';
 import { createSuite } from '../record/command/suite.ts';
 import { mistake, preview } from '../service/mistakes.ts';
 import { layoutOf } from '../service/nodes.ts';
+import { promiseKeys, type ServicePromises } from '../service/promises.ts';
 import type { Service } from '../service/service.ts';
 
 /** They describe other requests than the suite's, tests under load, or the simulator. */
@@ -18,6 +19,7 @@ const otherKeys = [
   'checkers',
   'scenario',
   'programs',
+  ...(Object.keys(promiseKeys) as (keyof ServicePromises)[]),
 ] as const;
 
 export const keysBesideSuite = (service: Service): readonly string[] =>

@@ -25,6 +25,7 @@ import { playRecovery, type RecoveryPlan } from './recovery/phase.ts';
 import { playInSequence } from './sequence/sequencer.ts';
 import { controlsOf } from './steps/controls.ts';
 import { createHookNemesis } from './steps/hooks.ts';
+import { pace, type WorkloadToPace } from './steps/paced-workload.ts';
 import { playSteps } from './steps/play-steps.ts';
 
 export interface Interpreted {
@@ -64,6 +65,8 @@ export interface InterpreterOptions {
   readonly schedule: readonly ScheduledFault[];
   /** Replace the schedule, and decide when the load ends. */
   readonly steps?: Steps;
+  /** The workload, if the steps pace it. `generator` then has no operations. */
+  readonly paced?: WorkloadToPace;
   /** See `StepControls.skipsIdleTime`. */
   readonly skipsIdleTime?: boolean;
   readonly nemeses: Readonly<Record<string, Nemesis>>;
@@ -184,10 +187,9 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
     at(world.now() + liveness.within, endLoad);
   };
   if (steps !== undefined) {
-    playSteps(steps, controlsOf({ ...parts, nemeses: steps.nemeses, phase: 'main', isOver })).then(
-      () => at(world.now(), endMainPhase),
-      threw,
-    );
+    const controls = controlsOf({ ...parts, nemeses: steps.nemeses, phase: 'main', isOver });
+    const workload = options.paced && pace(options.paced, controls, pool);
+    playSteps(steps, { ...controls, ...defined({ workload }) }).then(() => at(world.now(), endMainPhase), threw);
   } else if (recoverWithin === undefined) {
     injectOnTime(schedule, faultInjector, (time, action) => at(start + time, action), isOver);
     at(start + duration, endMainPhase);

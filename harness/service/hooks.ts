@@ -1,10 +1,11 @@
 /** The hooks of a service's tests under load: what an operator does meanwhile, such as a compaction. Each call is a fault. */
+
 import { formatCount, formatDuration } from '../core/measure/format.ts';
 import { injectedFaults } from '../core/measure/phases.ts';
 import { milliseconds, seconds } from '../core/model/define.ts';
 import { type HookOutcome, hookFault, hookOutcomeNote } from '../core/model/steps.ts';
 import type { ClientFactory, Connection, FaultRule } from '../core/model/target.ts';
-import type { Completion, NodeId } from '../core/model/types.ts';
+import type { Completion, Json, NodeId } from '../core/model/types.ts';
 import { abstained, type Checker, measured, unknown, valid } from '../core/model/verdict.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import { groupBy } from '../core/util/groups.ts';
@@ -14,14 +15,19 @@ import { isObject } from './json.ts';
 import { mistake, preview, requireFunction } from './mistakes.ts';
 import { describeThrown } from './thrown.ts';
 
-/** What an operator does, by name. Each sends its requests to `node`, a random client node, and may take up to 30 s. */
+/**
+ * What an operator does, by name. Each sends its requests to `node`, and may take up to 30 s. In the search, `input` is the node that
+ * `transfer` makes the leader, that `leave` removes, and that `join` adds again.
+ */
 export type ServiceHooks = Readonly<
-  Record<string, (context: ServiceContext & { readonly node: NodeId }) => Promise<unknown>>
+  Record<string, (context: ServiceContext & { readonly node: NodeId; readonly input?: NodeId }) => Promise<unknown>>
 >;
 
 const hookTimeout = seconds(30);
 /** Keeps a hook apart from an operation of the same name. */
-const actionPrefix = 'hooks.';
+export const hookAction = (name: string): string => `hooks.${name}`;
+/** The hooks that the search calls with another node as their input. */
+export const memberHooks: readonly string[] = ['transfer', 'leave', 'join'];
 
 /** @throws HarnessError unless they are functions by name */
 export function validateHooks(hooks: ServiceHooks): void {
@@ -33,10 +39,10 @@ export function validateHooks(hooks: ServiceHooks): void {
 }
 
 /** Calls each hook again and again. */
-export const hookRules = (hooks: ServiceHooks): FaultRule[] =>
-  Object.keys(hooks).map((name) => ({
+export const hookRules = (names: readonly string[]): FaultRule[] =>
+  names.map((name) => ({
     nemesis: hookFault,
-    options: { action: `${actionPrefix}${name}`, input: null },
+    options: { action: hookAction(name), input: null },
     first: [seconds(1), seconds(2)],
     lasts: milliseconds(200),
     gap: [0, seconds(1)],
@@ -48,13 +54,17 @@ export function withHooks(factory: ClientFactory, hooks: ServiceHooks, http: Htt
     ...sessionOptions('`http`', { trustAccepted: true, ...http, timeoutMs: hookTimeout / 1e6 }),
     isRead: false,
   };
-  const byAction = new Map(Object.entries(hooks).map(([name, hook]) => [`${actionPrefix}${name}`, hook]));
+  const byAction = new Map(Object.entries(hooks).map(([name, hook]) => [hookAction(name), hook]));
 
-  async function call(connection: Connection, hook: ServiceHooks[string]): Promise<Completion> {
+  async function call(connection: Connection, hook: ServiceHooks[string], input: Json): Promise<Completion> {
     const { node } = connection;
     try {
       return await overHttp(connection, node, settings, async (requests, session) => {
-        const result = await hook({ ...contextOf(connection, requests, session), node });
+        const result = await hook({
+          ...contextOf(connection, requests, session),
+          node,
+          ...(typeof input === 'string' && { input }),
+        });
         if (result === false) return { type: 'fail', error: 'it returned false' };
         // `get` hides a 404.
         if (session.endedNotFound() && !session.mayHaveWritten()) return { type: 'fail', error: 'HTTP 404' };
@@ -72,7 +82,7 @@ export function withHooks(factory: ClientFactory, hooks: ServiceHooks, http: Htt
       invoke(invocation, done) {
         const hook = byAction.get(invocation.action);
         if (hook === undefined) return client.invoke(invocation, done);
-        return Promise.race([call(connection, hook), timedOut(connection)]).then(done);
+        return Promise.race([call(connection, hook, invocation.input), timedOut(connection)]).then(done);
       },
     };
   };

@@ -11,12 +11,17 @@ import type { Invariant } from './invariants/invariant.ts';
 import type { ServiceModule } from './modules/module.ts';
 import type { ServiceNodes } from './nodes.ts';
 import type { ServicePrograms } from './programs.ts';
+import type { ServicePromises } from './promises.ts';
 import type { ServiceStatus } from './status.ts';
 import type { Stub } from './stubs/stubs.ts';
 import type { Users } from './users/login.ts';
 import type { UserContext } from './users/visitors.ts';
 
-export interface Service extends Partial<Pick<System, 'container' | 'helpers' | 'image'>>, ServiceNodes, ServiceStatus {
+export interface Service
+  extends Partial<Pick<System, 'container' | 'helpers' | 'image'>>,
+    ServiceNodes,
+    ServiceStatus,
+    ServicePromises {
   /** The first part of the IDs of its tests, as in `shop/kill`. */
   readonly name: string;
   /**
@@ -60,7 +65,8 @@ export interface Service extends Partial<Pick<System, 'container' | 'helpers' | 
   readonly faults?: readonly string[] | Readonly<Record<string, readonly (string | FaultPlan)[]>>;
   /**
    * What an operator does during the load of `actions` or `clients`: `{ compact: ({ post }) => post('/compact') }`. The fault `hooks`
-   * calls them again and again. By default, one more test runs it together with `kill`.
+   * calls them again and again. By default, one more test runs it together with `kill`. With `survives`, the search calls them too, and
+   * only it calls `transfer`, `leave` and `join`.
    */
   readonly hooks?: ServiceHooks;
   /** Checkers in addition to the workload's. One of the same name in `scenario.checkers` takes its place. */

@@ -12,7 +12,7 @@ const olderOperations = 60;
 const readsOfDifference = 3;
 
 /** The operations since then, whatever their outcome, and a sample of the older ones. */
-function operationsToAudit({ soFar, random }: StepControls, since: Nanos): Operation[] {
+export function operationsToAudit({ soFar, random }: StepControls, since: Nanos): Operation[] {
   const { operations } = soFar();
   const first = countWhile(operations, ({ calledAt }) => calledAt < since);
   const sample = Array.from({ length: Math.min(first, olderOperations) }, () => operations[random.int(0, first - 1)]);

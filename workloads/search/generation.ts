@@ -1,4 +1,4 @@
-/** What a contract tells the generator of long histories. */
+/** What a contract or a workload tells the generator of long histories. */
 
 import { seconds } from '../../harness/core/model/define.ts';
 import { runsWith } from '../../harness/core/model/revision.ts';
@@ -9,8 +9,10 @@ import type { RandomHook } from './background.ts';
 import type { FaultChoice } from './faults.ts';
 
 export interface Generation {
-  /** Sends the next operation of a client. */
-  operate(client: number, route?: Route): Promise<Operation>;
+  /** Sends the next operation of a client. Resolves to undefined if there is none now. */
+  operate(client: number, route?: Route): Promise<Operation | undefined>;
+  /** Whether there will be no further operation. Default: never. */
+  isExhausted?(): boolean;
   /** Default: `defaultClients`. */
   readonly clients?: number;
   /** Operations per second over all clients, if the service is that fast. The opening burst is faster. */
@@ -68,7 +70,7 @@ export interface Replicas {
   /** Whether a majority of them elects one as its leader. */
   readonly electsLeader: boolean;
   /** Sends new writes that these nodes could serve without the others, at most one to each. */
-  writeAt(nodes: readonly NodeId[]): readonly Promise<Operation>[];
+  writeAt(nodes: readonly NodeId[]): readonly Promise<Operation | undefined>[];
   /** How long they usually need at most to serve again. */
   readonly servesWithin: Nanos;
   /** Set if a connected majority must serve: how long to wait, so that the rules see an outage. */

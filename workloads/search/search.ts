@@ -102,6 +102,7 @@ async function playRounds(search: Search, schedule: RoundSchedule): Promise<bool
     // Time must pass even if no round can be played.
     if (!wasPlayed) await search.sleep(milliseconds(50));
     else if (await hasViolation()) return true;
+    if (search.generation.isExhausted?.()) search.endedBecause ??= `the workload ended in round ${number}`;
     if (search.endedBecause !== undefined) return false;
   }
   return false;

@@ -1,4 +1,6 @@
 /** Turns the notes of the recovery check (`harness/run/recovery`) into anomalies. */
+
+import { onlyReads } from '../model/effects.ts';
 import {
   type History,
   type JsonObject,
@@ -51,20 +53,22 @@ function anomalyOf(failure: NoRecovery, history: History): Anomaly {
   };
 }
 
-function describe({ action, key, route }: Requests): string {
+function describe({ action, key, route, writes }: Requests): string {
+  if (writes) return `a \`${action}\` that writes`;
   if (route !== undefined) return `\`${action}\` with \`${route.field}: ${route.value}\``;
   return key === undefined ? `\`${action}\`` : `\`${action}\` of the key \`${key}\``;
 }
 
 /** The operations that sent these requests to one of `nodes`. */
 export const operationsOf = (
-  { action, key, route, nodes }: Requests & { readonly nodes: readonly NodeId[] },
+  { action, key, route, writes, nodes }: Requests & { readonly nodes: readonly NodeId[] },
   operations: readonly Operation[],
 ): Operation[] =>
   operations.filter(
     (operation) =>
       operation.action === action &&
       nodes.includes(operation.node) &&
+      (writes === undefined || !onlyReads({}, operation)) &&
       (key === undefined || operation.key === key) &&
       (route === undefined || routeOf(operation, route.field) === route.value),
   );

@@ -37,6 +37,10 @@ const firstRevisionWith = {
   tornEvidence: 3,
   /** The final reads ask every node again for a write that is missing. */
   rereadsMissing: 4,
+  /** The recovery check waits for a transaction that writes. */
+  writesRecover: 4,
+  /** A client of steps is closed as soon as an unknown outcome retires it. */
+  closesRetired: 4,
   /** The scenarios of a lock go on after a late grant, and ask until they have evidence. */
   lockEvidence: 4,
   /** A long generated history plays rounds of steps, which it stores. */

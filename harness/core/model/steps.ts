@@ -1,7 +1,9 @@
 /** Steps pace a scenario by what the system does, where a fault plan paces it by the clock. */
+
 import type { Cluster } from '../faults/cluster.ts';
 import type { Round } from '../search/round.ts';
 import type { Random } from '../util/random.ts';
+import type { Workload } from './target.ts';
 import type {
   Completion,
   History,
@@ -25,6 +27,8 @@ export interface Steps {
   readonly isOpenEnded?: true;
   /** `run` plays numbered episodes, and `replay --episode` repeats one of them. */
   readonly hasEpisodes?: true;
+  /** The workload sends nothing by itself. `run` asks `StepControls.workload` for each operation. */
+  readonly pacesWorkload?: true;
   /** `run` may wait for production times, such as a day. See `StepControls.skipsIdleTime`. */
   readonly waitsLong?: boolean;
   /** Why the scenario is skipped outside the simulator. Completes "needs …". */
@@ -59,6 +63,20 @@ export interface RecoveryControls extends StepControls {
   failRecovery(failure: NoRecovery): never;
 }
 
+export interface PacedWorkload {
+  readonly definition: Workload;
+  /** All checkers of the run. */
+  readonly checkers: readonly Checker[];
+  /**
+   * Sends the generator's next operation on a client of that node. Resolves to undefined if those are all busy, or no operation is due soon.
+   *
+   * @param prefers the operations to choose, if the generator offers any
+   */
+  sendNext(node: NodeId, random: Random, prefers?: (invocation: Invocation) => boolean): Promise<Operation | undefined>;
+  /** Whether the generator has ended. */
+  isExhausted(): boolean;
+}
+
 /** What a wait polls for. */
 export type Find<Found> = () => Found | undefined | false | Promise<Found | undefined | false>;
 
@@ -73,6 +91,8 @@ export interface StepControls {
   readonly rules: readonly Checker[];
   /** The rounds that a search plays in place of drawn ones, as in a replay. */
   readonly rounds?: readonly Round[] | undefined;
+  /** See `Steps.pacesWorkload`. */
+  readonly workload?: PacedWorkload;
   /** The duration of the scenario. */
   readonly duration: Nanos;
   /** False in the replay of a run of 0.9.0, whose steps must stay exactly as they were. */
@@ -94,8 +114,12 @@ export interface StepControls {
    * @param deadline skips a fault that is not in place by then, such as a crash point that no node reaches
    */
   tryInject(nemesis: string, options?: JsonObject, deadline?: Promise<unknown>): Promise<InjectedFault | undefined>;
-  /** Performs one operation beside the load, on a client of its own. Default for its `node`: the first client node. */
-  send(invocation: Invocation): Promise<Operation & { readonly returnedAt: Nanos }>;
+  /**
+   * Performs one operation beside the load, on a client of its own. Default for its `node`: the first client node.
+   *
+   * @param thread the operations of one thread at one node use the same client, until one has an unknown outcome
+   */
+  send(invocation: Invocation, thread?: number): Promise<Operation & { readonly returnedAt: Nanos }>;
   /** Has the client perform an operator's action, such as a snapshot. It is recorded as a fault, so no checker takes it for load. */
   hook(invocation: Invocation & { readonly node: NodeId }): Promise<Completion>;
   /** Polls until `find` returns something. Resolves to undefined after `limit`. */

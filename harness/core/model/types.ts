@@ -277,6 +277,8 @@ export type NoRecovery = { readonly nodes: readonly NodeId[]; readonly waited: N
 export type Requests = {
   readonly action: string;
   readonly key?: string;
+  /** Leaves out the transactions that only read. */
+  readonly writes?: true;
   /** A field of the input and its value. See `Workload.routedBy`. */
   readonly route?: { readonly field: string; readonly value: string };
 };

@@ -26,6 +26,8 @@ export interface ClientPool {
   play(generator: Generator, phase: 'main' | 'final', done?: () => void): void;
   /** Starts no more operations. Those in flight may still complete. */
   stop(): void;
+  /** Has `resume` continue with this generator. */
+  resumeWith(generator: Generator): void;
   /** Continues the load where `stop` left it, with its clients spread evenly over the nodes. */
   resume(): void;
   /** Frees the threads of open operations. If those complete later, they are still recorded. */
@@ -103,6 +105,7 @@ class Pool implements ClientPool {
   #session: Session | undefined;
   /** The session of the load, which is kept after `stop`. */
   #load: Session | undefined;
+  #continuation: Generator | undefined;
   #resumedAt: Nanos | undefined;
   #dispatching = false;
   #dispatchAgain = false;
@@ -135,7 +138,13 @@ class Pool implements ClientPool {
     this.#session = undefined;
   }
 
+  resumeWith(generator: Generator): void {
+    this.#continuation = generator;
+  }
+
   resume(): void {
+    if (this.#load !== undefined && this.#continuation !== undefined)
+      this.#load = { ...this.#load, generator: this.#continuation, exhausted: false };
     if (this.#load === undefined || this.#load.exhausted) return;
     this.#resumedAt = this.#options.world.now();
     this.abandon();

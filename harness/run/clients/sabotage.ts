@@ -5,7 +5,9 @@
  * Each kind of sabotage becomes a flaw of an existing pattern. Its buggy variant has sabotaged clients and its fixed variant
  * has normal ones, so it is run, stored, replayed and reported like any other flaw.
  */
+
 import type { Recorder } from '../../core/history/history.ts';
+import { effectIn } from '../../core/model/effects.ts';
 import type {
   Client,
   Connection,
@@ -17,7 +19,7 @@ import type {
   Target,
   Workload,
 } from '../../core/model/target.ts';
-import { type Invocation, type Json, type Nanos, sabotageNote } from '../../core/model/types.ts';
+import { type Invocation, type Nanos, sabotageNote } from '../../core/model/types.ts';
 import type { Random } from '../../core/util/random.ts';
 import { createMemory, type Exchange, type Memory } from './sabotage-memory.ts';
 
@@ -108,7 +110,7 @@ export function createSaboteur(
 ): Saboteur {
   const memory = createMemory();
   let count = 0;
-  const effectOf = ({ action, input }: Invocation): Effect => workload.effects?.[action] ?? effectByName(action, input);
+  const effectOf = (invocation: Invocation): Effect => effectIn(workload, invocation);
   const record = ({ now, node }: Connection, { action, key, input }: Invocation): void => {
     count++;
     const data = { sabotage, action, ...(key === undefined ? {} : { key }), input };
@@ -202,18 +204,4 @@ function doubleWrites({ inner, connection, open, random, effectOf, record }: Sab
       second?.close();
     },
   };
-}
-
-const readActions = /^(read|get|list|find|poll|query|scan|fetch|search|load|count)/i;
-const writeActions =
-  /^(write|put|set|cas|swap|add|append|insert|update|upsert|delete|remove|increment|decrement|enqueue|send|publish|push|transfer|create|save|store|deposit|withdraw)/i;
-
-/** Guesses the effect of an action that the workload does not declare. A transaction's effect depends on its steps. */
-function effectByName(action: string, input: Json): Effect {
-  if (action === 'txn' && Array.isArray(input)) {
-    const reads = (input as readonly Json[]).map((step) => Array.isArray(step) && (step as readonly Json[])[0] === 'r');
-    return reads.every(Boolean) ? 'read' : reads.some(Boolean) ? 'none' : 'write';
-  }
-  if (readActions.test(action)) return 'read';
-  return writeActions.test(action) ? 'write' : 'none';
 }

@@ -44,7 +44,13 @@ export function expectedActions(history: History, members: readonly NodeId[], ro
     if (calls === undefined) byAction.set(operation.action, [operation]);
     else calls.push(operation);
   }
-  return [...byAction].flatMap(([action, calls]) => {
+  const kinds = [...byAction].map(([action, calls]): [Requests, Operation[]] => [{ action }, calls]);
+  // A database that stays read-only still commits the transactions that only read.
+  const writing: Requests = { action: 'txn', writes: true };
+  if (runsWith('writesRecover', history.header))
+    kinds.push([writing, operationsOf({ ...writing, nodes: members }, byAction.get('txn') ?? [])]);
+  return kinds.flatMap(([requests, calls]) => {
+    const { action } = requests;
     const load = calls.filter(({ phase }) => phase !== 'final');
     const baseline = load.filter(({ returnedAt = faultAt }) => returnedAt < faultAt);
     const served = baseline.filter(succeeded);
@@ -59,12 +65,12 @@ export function expectedActions(history: History, members: readonly NodeId[], ro
     const onNodes = groupsOf(served.filter(works), members).flatMap((nodes) => {
       const last = calls.findLast(({ node }) => nodes.includes(node));
       if (last !== undefined && last.calledAt >= healAt && works(last)) return [];
-      return [{ action, nodes, chance, works, sent: load.filter(({ node }) => nodes.includes(node)).length }];
+      return [{ ...requests, nodes, chance, works, sent: load.filter(({ node }) => nodes.includes(node)).length }];
     });
     const parts = [
       ...hangingKeys(calls, healAt).map((key) => ({ key })),
       ...(routedBy === undefined ? [] : unprovenRoutes(calls, routedBy, healAt).map((route) => ({ route }))),
-    ].map((part) => ({ action, ...part, nodes: members }));
+    ].map((part) => ({ ...requests, ...part, nodes: members }));
     return [...onNodes, ...parts.map((part) => ({ ...part, chance, works, sent: operationsOf(part, load).length }))];
   });
 }

@@ -41,6 +41,8 @@ export interface FinalCheckOptions extends SealableRecorder {
   readonly world: World;
   readonly load: StoppedLoad;
   readonly backgroundWork: readonly BackgroundWork[];
+  /** See `Steps.mayStayDown`. */
+  readonly mayStayDown: readonly NodeId[];
   readonly routedBy: Workload['routedBy'];
 }
 
@@ -73,7 +75,9 @@ export async function checkRecovery(options: FinalCheckOptions): Promise<void> {
   const { world, recorder, load, backgroundWork } = options;
   const history = recorder.soFar();
   if ((injectedFaults(history).length === 0 && !mayStopWithoutFault(history)) || hasLostNode(history)) return;
-  const members = world.cluster.administration?.members() ?? world.cluster.nodes;
+  const members = (world.cluster.administration?.members() ?? world.cluster.nodes).filter(
+    (node) => !options.mayStayDown.includes(node),
+  );
   const expected = {
     actions: expectedActions(history, members, options.routedBy),
     work: expectedWork(history, members, backgroundWork),
@@ -148,9 +152,9 @@ async function observe(cluster: World['cluster'], nodes: ReadonlySet<NodeId>): P
   return (await Promise.all(observations)).flat();
 }
 
-const isWhole = ({ key, route }: ExpectedAction): boolean => key === undefined && route === undefined;
+const isWhole = ({ key, route, writes }: ExpectedAction): boolean => (key ?? route ?? writes) === undefined;
 
-/** If an action fails on whole nodes, its keys and routes add nothing. */
+/** If an action fails on whole nodes, its keys, routes and writes add nothing. */
 const withoutImplied = (actions: readonly ExpectedAction[]): ExpectedAction[] =>
   actions.filter((part) => isWhole(part) || !actions.some((other) => other.action === part.action && isWhole(other)));
 
@@ -159,13 +163,20 @@ function failureOf(
   { all, late }: Record<'all' | 'late', readonly Operation[]>,
   waited: Nanos,
 ): NoRecovery[] {
-  const { action, key, route, nodes, chance } = expected;
+  const { action, key, route, writes, nodes, chance } = expected;
   const failedAmong = (operations: readonly Operation[]): Operation[] =>
     operationsOf(expected, operations).filter(({ returnedAt }) => returnedAt !== undefined);
   if ((1 - chance) ** failedAmong(late).length > significance) return [];
   const attempts = failedAmong(all);
   return [
-    { action, ...defined({ key, route }), nodes, waited, attempts: attempts.length, error: commonestError(attempts) },
+    {
+      action,
+      ...defined({ key, route, writes }),
+      nodes,
+      waited,
+      attempts: attempts.length,
+      error: commonestError(attempts),
+    },
   ];
 }
 

@@ -29,12 +29,12 @@ import {
   noRecoveryNote,
   type Operation,
 } from '../../core/model/types.ts';
+import { repeatFailedReads } from '../../core/test/failed-reads.ts';
 import { defined } from '../../core/util/defined.ts';
 import type { RunConfig } from '../run-config.ts';
 import { GivenUp } from '../steps/controls.ts';
 import { growingPause, whileIdleTimeLasts } from '../steps/idle-time.ts';
 import { noteHostStalls } from '../steps/play-steps.ts';
-import { repeatFailedReads } from './failed-reads.ts';
 import { createPatience, type Deadline, type Patience } from './patience.ts';
 
 export interface RecoveryPlan extends Pick<Scenario, 'steps' | 'acceptedCrashes'> {

@@ -1,5 +1,6 @@
 /** Sends the operations of a run and injects its faults, up to the check that the system has recovered. */
 
+import { nothing } from '../../core/generators/generators.ts';
 import type { RunResult } from '../../core/model/finding.ts';
 import { runsWith } from '../../core/model/revision.ts';
 import { namingOutages } from '../../core/model/stack/closed-address.ts';
@@ -45,7 +46,8 @@ export async function perform(run: PreparedRun, world: World): Promise<Performed
     // Like the history, the hash and the marks end with the final reads.
     fingerprint = fingerprintOf(world);
     const { backgroundWork = [] } = target;
-    return checkRecovery({ world, recorder, seal, load, backgroundWork, routedBy: workload.routedBy });
+    const mayStayDown = config.scenario.steps?.mayStayDown?.(recorder.soFar()) ?? [];
+    return checkRecovery({ world, recorder, seal, load, backgroundWork, mayStayDown, routedBy: workload.routedBy });
   };
   const options: InterpreterOptions = {
     ...optionsOf(run),
@@ -109,15 +111,14 @@ function optionsOf(run: PreparedRun): Omit<InterpreterOptions, 'world' | 'open'>
 }
 
 /** A script already has the operations that steps and load faults would add. */
-function loadOf(run: PreparedRun): Pick<InterpreterOptions, 'generator' | 'shape' | 'steps'> {
-  const { config, secrets, workload, plan, recorder } = run;
+function loadOf(run: PreparedRun): Pick<InterpreterOptions, 'generator' | 'shape' | 'steps' | 'paced'> {
+  const { config, secrets, workload, plan, recorder, checkers } = run;
   const { script, scenario } = config;
   if (script !== undefined) return { generator: playScript(secrets ? unmasked(script, secrets) : script, 'main') };
-  return {
-    shape: shapeOf(workload, plan),
-    generator: workload.generator({ ...plan, soFar: recorder.soFar }),
-    ...defined({ steps: scenario.steps }),
-  };
+  const { steps } = scenario;
+  const generator = workload.generator({ ...plan, soFar: recorder.soFar });
+  if (steps?.pacesWorkload) return { steps, generator: nothing, paced: { definition: workload, checkers, generator } };
+  return { shape: shapeOf(workload, plan), generator, ...defined({ steps }) };
 }
 
 /** What load faults need to know about the workload. */

@@ -111,11 +111,11 @@ export function controlsOf(options: StepsOptions): StepControls {
     giveUp,
     until: async (limit, otherwise, find) =>
       (await within(limit, find)) ?? giveUp(`${otherwise} within ${formatDuration(limit)}`),
-    async send(invocation) {
+    async send(invocation, thread) {
       await whileRunning();
       const index = await new Promise<number>((resolve) =>
         // The clients of simulated programs have a network only inside an action.
-        world.at(now(), () => clients.invoke(invocation, invocation.node ?? firstNode, resolve, phase)),
+        world.at(now(), () => clients.invoke(invocation, invocation.node ?? firstNode, resolve, phase, thread)),
       );
       await whileRunning();
       return recorder.soFar().operations[index] as Operation & { readonly returnedAt: Nanos };

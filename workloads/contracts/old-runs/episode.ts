@@ -76,9 +76,9 @@ export function episodeOf(controls: StepControls, generation: Generation, plan: 
     isOver,
     hasTimeFor: (wantedRounds) => !isOver() || (rounds < wantedRounds && now() < start + plan.longest),
     withLoad(work, onAnswer) {
-      async function operate(client: number): Promise<Operation> {
+      async function operate(client: number): Promise<Operation | undefined> {
         const operation = await generation.operate(client);
-        onAnswer?.(operation);
+        if (operation !== undefined) onAnswer?.(operation);
         return operation;
       }
       return alongside(controls, [...clientsAt(controls, { ...generation, operate }, generation.rate), ...hooks], work);

@@ -15,7 +15,7 @@ export function clientsAt({ random, sleep }: StepControls, generation: Generatio
     pause: () => random.exponential(seconds(clients) / rate),
     async perform() {
       const operation = await operate(client);
-      if (!isOk(operation)) await sleep(pauseAfterError);
+      if (operation !== undefined && !isOk(operation)) await sleep(pauseAfterError);
     },
   }));
 }
@@ -24,12 +24,12 @@ export function clientsAt({ random, sleep }: StepControls, generation: Generatio
 async function awaitSuccess(
   { now, within }: StepControls,
   limit: Nanos,
-  sendAll: () => readonly Promise<Operation>[],
+  sendAll: () => readonly Promise<Operation | undefined>[],
 ): Promise<void> {
   const deadline = now() + limit;
   const answers: Operation[] = [];
   while (!answers.some(isOk) && now() < deadline) {
-    for (const sending of sendAll()) void sending.then((answer) => answers.push(answer));
+    for (const sending of sendAll()) void sending.then((answer) => answer && answers.push(answer));
     await within(pauseAfterError, () => answers.some(isOk));
   }
 }

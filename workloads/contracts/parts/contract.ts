@@ -5,7 +5,6 @@ import { nothing } from '../../../harness/core/generators/generators.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { ClientFactory, FailurePattern, Workload } from '../../../harness/core/model/target.ts';
 import { defined } from '../../../harness/core/util/defined.ts';
-import { hashLabel } from '../../../harness/core/util/random.ts';
 import type { Contract, ContractTests } from '../../../harness/service/contracts/contract.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import { type HttpOptions, sessionOptions } from '../../../harness/service/http-session.ts';
@@ -16,7 +15,7 @@ import { clientsOf, type UserFunction, type WithHooks } from './client.ts';
 import type { ContractDefinition, FunctionRule, Given, PatternDefinition, Plan } from './definition.ts';
 import { functionNameOf } from './definition.ts';
 import { moduleNeedsOf, optionsOfModule } from './modules/functions.ts';
-import { duration, readPromises } from './promises.ts';
+import { duration, hashesOf, readPromises } from './promises.ts';
 
 /** The options of a contract that a `module` can implement. Such a service has no `client`. */
 export type WithOptionalClient<Options extends { readonly client: object }> = Omit<Options, 'client'> &
@@ -127,9 +126,7 @@ function testsOf<Promises extends object>(
     clients[name] = clientFor(adapt);
     return name;
   };
-  const promiseHashes = Object.entries(given.promises)
-    .filter(([, value]) => value !== undefined)
-    .map((promise) => hashLabel(0, JSON.stringify(promise)).toString(16));
+  const promiseHashes = hashesOf(given.promises);
   const patternOf = (pattern: PatternDefinition<Promises>): FailurePattern => {
     const { id, title, card } = pattern;
     const common = { id: id.slice(mechanism.length + 1), title, card, worlds: service.worlds, flaws: [] };

@@ -1,6 +1,8 @@
 /** The kinds of promise that several contracts have, and how a user's promises are read. */
+
 import { z } from 'zod';
 import { type DurationText, parseDuration } from '../../../harness/core/util/duration.ts';
+import { hashLabel } from '../../../harness/core/util/random.ts';
 import { mistake, preview } from '../../../harness/service/mistakes.ts';
 import { type ContractDefinition, needsPromise } from './definition.ts';
 
@@ -53,6 +55,12 @@ export const diskPromises = {
 
 /** The promise that all contracts with data on disk share. */
 export interface WithDisk extends Stated<typeof diskPromises> {}
+
+/** See `PatternOfContract.promiseHashes`. */
+export const hashesOf = (promises: object): string[] =>
+  Object.entries(promises)
+    .filter(([, value]) => value !== undefined)
+    .map((promise) => hashLabel(0, JSON.stringify(promise)).toString(16));
 
 /** @throws HarnessError that names the first promise that is missing or invalid */
 export function readPromises<Promises>(

@@ -8,14 +8,9 @@ import { runSearch } from '../../search/search.ts';
 import { replayOldRun } from '../old-runs/episodes.ts';
 import type { PatternDefinition, ScenarioDefinition } from './definition.ts';
 
-const defaultDuration = seconds(50);
+export const defaultDuration = seconds(50);
 
-/** @param scenario its steps call `generate` */
-export const generatedPattern = <Promises>(
-  mechanism: string,
-  scenario: ScenarioDefinition<Promises>,
-): PatternDefinition<Promises> => ({
-  id: `${mechanism}/generated`,
+export const generatedHistories = {
   title: 'Generated histories',
   card: {
     section: 'Generated histories',
@@ -23,6 +18,15 @@ export const generatedPattern = <Promises>(
       'A promise is broken only after many operations, or after an unusual order of faults, hooks and silences.',
     detection: 'Search further with --search, since each round turns on other faults and hooks.',
   },
+};
+
+/** @param scenario its steps call `generate` */
+export const generatedPattern = <Promises>(
+  mechanism: string,
+  scenario: ScenarioDefinition<Promises>,
+): PatternDefinition<Promises> => ({
+  id: `${mechanism}/generated`,
+  ...generatedHistories,
   symptoms: [],
   scenarios: [
     {

@@ -51,8 +51,8 @@ export async function holdMessages(context: MoveContext): Promise<void> {
     everyMs: Math.ceil(interval / 1e6),
     sliceMs: Math.ceil((times.longestSlice * reactsWithin) / 1e6),
   };
-  const reader = replicas.readers.includes(target) ? target : random.pick(replicas.readers);
-  const readers = search.allServeReads ? replicas.readers : [reader];
+  const nearest = replicas.readers.includes(target) ? [target] : random.shuffle(replicas.readers).slice(0, 1);
+  const readers = search.allServeReads ? replicas.readers : nearest;
   const drip = await whileReading(search, replicas, readers, interval, () => search.tryInject('drip', options));
   if (drip === undefined) return;
   tell(`all messages to ${nameOf(search, [target])} are held`);
@@ -61,7 +61,7 @@ export async function holdMessages(context: MoveContext): Promise<void> {
     nemesis: 'drip',
     nodes: [target],
     end: `${target} gets the held messages in slices, between reads`,
-    heal: () => whileReading(search, replicas, [reader], interval, drip.heal),
+    heal: () => whileReading(search, replicas, nearest, interval, drip.heal),
   });
 }
 

@@ -13,6 +13,7 @@ export async function sendRequests(
 ): Promise<void> {
   const { replicas, reactsWithin } = search.generation;
   const node = nodes.find((one) => replicas?.electsLeader && search.clientNodes.includes(one));
+  if (what === 'reads' && replicas?.readers.length === 0) return;
   tell(
     `${node === undefined ? 'the service' : nameOf(search, [node])} gets ${counted(count, what === 'reads' ? 'read' : 'request')}`,
   );

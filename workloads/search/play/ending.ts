@@ -26,7 +26,7 @@ export async function endRound(round: RoundState, ending: Ending, start: Nanos, 
   const leader = search.leaders.among(replicas.nodes());
   const doubted = round.removal?.node;
   if (doubted !== undefined) await settleMembership(round, doubted, random);
-  if (ending === 'read' || !replicas.electsLeader) return;
+  if (ending === 'read' || !replicas.electsLeader || replicas.readers.length === 0) return;
   if (leader === undefined) await readWithoutEach(round, replicas, start, random);
   else {
     const unread = without(random.shuffle(replicas.nodes()), firstRead === undefined ? [] : [leader]);

@@ -45,7 +45,7 @@ export function startLoad(
       .finally(() => open.delete(tracked));
     open.add(tracked);
   }
-  const perform = (client: number, node: NodeId | undefined, draws: Random): Promise<Operation> =>
+  const perform = (client: number, node: NodeId | undefined, draws: Random): Promise<Operation | undefined> =>
     operate(client, { node, isPatient: draws.chance(patientShare), random: draws });
 
   /** One client stays at each node, and the others follow the leader. */
@@ -53,7 +53,7 @@ export function startLoad(
     freeClients.delete(client);
     const followsLeader = replicas?.electsLeader === true && client >= clientNodes.length;
     const operation = await perform(client, followsLeader ? leaders.among(clientNodes) : undefined, random);
-    if (!isOk(operation) && isRunning) await sleep(pauseAfterError);
+    if (operation !== undefined && !isOk(operation) && isRunning) await sleep(pauseAfterError);
     freeClients.add(client);
   }
   async function sendAtRate(): Promise<void> {

@@ -35,6 +35,7 @@ export async function servesReads(
   node: NodeId,
   patience: Nanos,
 ): Promise<boolean> {
+  if (replicas.readers.length === 0) return false;
   const answer = await within(patience, async () => {
     const read = await replicas.readNewest(node);
     if (!isOk(read) && patience > 0) await sleep(retryPause);
@@ -55,7 +56,7 @@ export async function readAt(
   since = search.now(),
 ): Promise<NodeId[]> {
   const { readUntil, tally } = search;
-  if (nodes.length === 0) return [];
+  if (nodes.length === 0 || replicas.readers.length === 0) return [];
   const start = search.now();
   const stopped = await replicas.audit(nodes, Math.min(since, ...nodes.map((node) => readUntil.get(node) ?? 0)));
   const read = without(nodes, stopped);

@@ -36,9 +36,9 @@ export async function tryWrite(
   const end = start + (limit ?? replicas.servesWithin);
   let acknowledged: Operation | undefined;
   let wake = (): void => {};
-  async function collect(writing: Promise<Operation>): Promise<void> {
+  async function collect(writing: Promise<Operation | undefined>): Promise<void> {
     const write = await writing;
-    if (isOk(write)) acknowledged ??= write;
+    if (write !== undefined && isOk(write)) acknowledged ??= write;
     wake();
   }
   let due = start;

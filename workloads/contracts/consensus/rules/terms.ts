@@ -52,7 +52,7 @@ export const exceptForgottenTerms = (rule: Checker, promises: Promises): Checker
  * Hides from a rule a second claim to a term, if the search stopped that leader before it could commit anything. A status page may give
  * the term of the last applied entry, as etcd's does, and such a leader then never shows its own.
  */
-export const exceptUnprovenTerms = (rule: Checker): Checker => ({
+export const exceptUnprovenTerms = (rule: Checker, isWrite = isUpdate): Checker => ({
   ...rule,
   check(history) {
     const episodes = episodesOf(history);
@@ -62,7 +62,7 @@ export const exceptUnprovenTerms = (rule: Checker): Checker => ({
       ({ term }) => String(term),
     )
       .flatMap((ofTerm) => ofTerm.slice(1))
-      .filter((reign) => !history.operations.some((operation) => isWriteOf(reign, operation)));
+      .filter((reign) => !history.operations.some((operation) => isWriteOf(reign, operation, isWrite)));
     const isUnproven = ({ node, leads }: Observation): boolean =>
       unproven.some((reign) => reign.node === node && reign.term === leads?.term);
     return rule.check({ ...history, observations: history.observations.filter((sample) => !isUnproven(sample)) });
@@ -70,9 +70,9 @@ export const exceptUnprovenTerms = (rule: Checker): Checker => ({
 });
 
 /** A sample is dated when its answer arrives, so the last one of a reign may describe an earlier moment. */
-const isWriteOf = ({ node, from, until }: Reign, write: Operation): boolean =>
+const isWriteOf = ({ node, from, until }: Reign, write: Operation, isWrite = isUpdate): boolean =>
   write.node === node &&
-  isUpdate(write) &&
+  isWrite(write) &&
   isOk(write) &&
   write.calledAt > from &&
   Number(write.returnedAt) < (from + until) / 2;

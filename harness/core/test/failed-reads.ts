@@ -1,10 +1,10 @@
 /** Makes sure that a workload's final reads get an answer. One that failed has checked nothing, so lost data could hide behind it. */
-import { isApplication } from '../../core/measure/application.ts';
-import { isAnswered, succeeded } from '../../core/measure/outcomes.ts';
-import type { RecoveryControls } from '../../core/model/steps.ts';
-import type { Operation } from '../../core/model/types.ts';
-import { defined } from '../../core/util/defined.ts';
-import { groupsOf } from '../../core/util/groups.ts';
+import { isApplication } from '../measure/application.ts';
+import { isAnswered, succeeded } from '../measure/outcomes.ts';
+import type { RecoveryControls } from '../model/steps.ts';
+import type { Operation } from '../model/types.ts';
+import { defined } from '../util/defined.ts';
+import { groupsOf } from '../util/groups.ts';
 
 const requestOf = ({ action, key, input }: Operation): string => JSON.stringify([action, key, input]);
 

@@ -1,0 +1,210 @@
+/** The search with the workloads of `clients`. */
+import { describe, expect, it } from 'vitest';
+import { httpClient } from '../../api/index.ts';
+import { defineService, type ServiceInput } from '../../api/wrappers.ts';
+import { searchHints } from '../../controller/options/contracts.ts';
+import { limit } from '../../harness/core/generators/generators.ts';
+import { episodesOf } from '../../harness/core/measure/episodes.ts';
+import { seconds } from '../../harness/core/model/define.ts';
+import type { Overrides } from '../../harness/core/model/finding.ts';
+import type { ClientFactory, Target, Workload } from '../../harness/core/model/target.ts';
+import type { Json } from '../../harness/core/model/types.ts';
+import { invalid, untestedOf, valid } from '../../harness/core/model/verdict.ts';
+import type { Move, Role, Round } from '../../harness/core/search/round.ts';
+import { itemAt } from '../../harness/core/util/asserted.ts';
+import type { FullRunResult } from '../../harness/run/run.ts';
+import type { HttpOperation } from '../../harness/service/http-client.ts';
+import { whyInconclusive } from '../../harness/suite/results/conclude.ts';
+import { deliveries } from '../../workloads/deliveries.ts';
+import { runsOf } from './simulated.ts';
+
+const add = ({ key, input, post }: HttpOperation) => post('/txn', [['append', key, input]]);
+const read = async ({ key, post }: HttpOperation) =>
+  (await post<[[string, string, number[]]]>('/txn', [['r', key, null]]))[0][2];
+const options = { timeoutMs: 500 };
+const lists = httpClient({ add, read }, options);
+const clients = {
+  'txn-list-append': httpClient({ txn: ({ input, post }) => post<Json>('/txn', input) }, options),
+  set: lists,
+  deliveries: lists,
+  'g-counter': httpClient(
+    { add, read: async (call) => (await read(call)).reduce((sum, one) => sum + one, 0) },
+    options,
+  ),
+};
+
+const serviceOf = (workload: keyof typeof clients, flaw = '', changes: object = {}) =>
+  defineService({
+    name: 'lists',
+    nodes: 3,
+    container: () => ({
+      image: 'node:lts-slim',
+      command: ['node', '/app/workloads.mjs'],
+      mounts: [{ from: new URL('.', import.meta.url), to: '/app' }],
+      environment: { FLAW: flaw },
+      ports: [80],
+      dataFolder: '/data',
+    }),
+    programs: {},
+    clients: { [workload]: clients[workload] },
+    survives: 'kill',
+    electionTimeout: '300ms',
+    scenario: { recoverWithin: '5s', rate: 40 },
+    ...changes,
+  });
+
+const search = async (target: Target, overrides: Overrides = {}) =>
+  itemAt(await runsOf(target, 'generated', 1, overrides), 0).run as FullRunResult;
+const problemsOf = (run: FullRunResult) => (run.valid === 'unknown' ? [whyInconclusive(run)] : run.anomalies);
+
+const roundOf = (...steps: [delayMs: number, Role, Move][]): Round => ({
+  kind: 'written steps',
+  stream: 1,
+  rate: 10,
+  steps: steps.map(([delayMs, role, move], stream) => ({ stream, trigger: { on: 'time' }, delayMs, role, move })),
+  ending: 'each-leads',
+});
+const playing = (...rounds: Round[]): Overrides => ({ rounds, isTrial: true });
+const longCut = roundOf(
+  [200, 'all', { do: 'leave', by: 'partition', othersReturn: false }],
+  [4500, 'all', { do: 'return' }],
+);
+const restart = roundOf([200, 'all', { do: 'restart', by: 'kill' }]);
+
+describe.each(Object.keys(clients) as (keyof typeof clients)[])('the search with `%s`', (workload) => {
+  it('passes a correct store', async () => {
+    const heldMessages = roundOf([0, 'any', { do: 'hold' }], [0, 'any', { do: 'send', what: 'reads', count: 2 }]);
+    expect(problemsOf(await search(serviceOf(workload), playing(longCut, restart, heldMessages)))).toEqual([]);
+  });
+
+  it('fails if a node goes on alone, and tells the steps', async () => {
+    const { verdicts } = await search(serviceOf(workload, 'takes-over'), playing(longCut));
+    const [anomaly] = verdicts.flatMap(({ anomalies }) => anomalies);
+    expect(anomaly?.reproduction?.join('\n')).toContain('cut off');
+  });
+});
+
+it('draws each kind of round, reads every node, and replays from the stored rounds', async () => {
+  const service = serviceOf('txn-list-append', '', { scenario: { rate: 10 } });
+  const run = await search(service);
+  expect([...problemsOf(run), ...untestedOf(run.verdicts)]).toEqual([]);
+  const rounds = episodesOf(run.history).flatMap(({ round }) => round ?? []);
+  expect((await search(service, { rounds })).hash).toBe(run.hash);
+});
+
+it('makes transactions overlap on one node, and stops after the round with the violation', async () => {
+  const service = serviceOf('txn-list-append', 'interleaves', { nodes: 1, scenario: {} });
+  const run = await search(service, { duration: seconds(4) });
+  expect(run.valid).toBe('invalid');
+  expect(episodesOf(run.history)).toHaveLength(1);
+});
+
+it('calls the hooks, and gives those for membership their node', async () => {
+  const calls: string[] = [];
+  const hooks: ServiceInput['hooks'] = {
+    compact: ({ post }) => post('/compact', []),
+    leave: async ({ input }) => calls.push(`leave ${input}`),
+    join: async ({ input }) => calls.push(`join ${input}`),
+  };
+  const round = roundOf([200, 'any', { do: 'hook', name: 'compact' }], [0, 'any', { do: 'change-members' }]);
+  const service = serviceOf('set', 'bad-compaction', { hooks });
+  expect((await search(service, playing(round, restart))).anomalies).toEqual(['lost-write']);
+  expect(calls.join()).toMatch(/^leave (n\d),join \1$/);
+  expect(JSON.stringify(service.patterns.find(({ id }) => id === 'lists/hooks'))).not.toContain('leave');
+});
+
+it('fails on a lost commit, which serializability alone allows', async () => {
+  const service = serviceOf('txn-list-append', 'bad-compaction', {
+    hooks: { compact: ({ post }: HttpOperation) => post('/compact', []) },
+    scenario: { recoverWithin: '5s', workloadOptions: { consistency: 'serializable', readShare: 0, maxLength: 1 } },
+  });
+  const run = await search(service, playing(roundOf([200, 'any', { do: 'hook', name: 'compact' }]), restart));
+  expect(run.anomalies).toEqual(['lost-write']);
+});
+
+it('gives a replica time to catch up', async () => {
+  const lagging: ClientFactory = (connection, variant) => {
+    const isBehind = (call: HttpOperation) => call.node === 'n2' && connection.now() < seconds(4);
+    return httpClient({ add, read: async (call) => (await read(call)).filter(() => !isBehind(call)) })(
+      connection,
+      variant,
+    );
+  };
+  const run = await search(
+    serviceOf('set', '', { clients: { set: lagging } }),
+    playing({ ...restart, ending: 'read' }),
+  );
+  const finalReads = run.history.operations.filter(({ phase, node }) => phase === 'final' && node === 'n2');
+  expect(finalReads[0]?.completion.output).toEqual([]);
+  expect(problemsOf(run)).toEqual([]);
+});
+
+it.each(['set', 'txn-list-append'] as const)('fails if only the reads of `%s` work again', async (workload) => {
+  expect(problemsOf(await search(serviceOf(workload, 'stays-read-only'), playing(restart)))).toEqual(['no-recovery']);
+});
+
+it('reads a queue only at the end, and closes each client that it retires', async () => {
+  let open = 0;
+  let mostOpen = 0;
+  const counting: ClientFactory = (connection, variant) => {
+    mostOpen = Math.max(mostOpen, ++open);
+    return { ...lists(connection, variant), close: () => void open-- };
+  };
+  const { history } = await search(serviceOf('set', '', { clients: { deliveries: counting } }), playing(longCut));
+  expect(history.operations.filter(({ action }) => action === 'read').map(({ phase }) => phase)).toEqual(['final']);
+  expect(new Set(history.operations.map(({ process }) => process)).size).toBeGreaterThan(30);
+  expect(mostOpen).toBeLessThanOrEqual(2 * history.header.concurrency);
+  expect(open).toBe(0);
+});
+
+describe("a user's own workload", () => {
+  const withOwn = (changes: Partial<Workload>): Target => ({
+    ...serviceOf('set', '', { clients: { own: lists } }),
+    workloads: [{ ...deliveries, name: 'own', ...changes }],
+  });
+
+  it('is not stopped by a checker that needs the final read', async () => {
+    const lost = { name: 'lost-write', because: 'Nothing was read.', operations: [] };
+    const service = withOwn({
+      checkers: () => [
+        {
+          name: 'own',
+          check: ({ operations }) =>
+            operations.at(-1)?.action === 'read' ? valid('own', '') : invalid('own', [lost], ''),
+        },
+      ],
+    });
+    const run = await search(service, playing(restart, restart));
+    expect(problemsOf(run)).toEqual([]);
+    expect(episodesOf(run.history)).toHaveLength(2);
+  });
+
+  it('passes only in part if its generator ends', async () => {
+    const run = await search(withOwn({ generator: (plan) => limit(150, deliveries.generator(plan)) }));
+    expect(untestedOf(run.verdicts).join()).toContain('the workload ended in round');
+  });
+});
+
+it('gives a service without `survives` its old tests and a hint', () => {
+  const hintsFor = (target: Target) => searchHints(target.patterns.map((pattern) => ({ target, pattern })));
+  const old = serviceOf('set', '', { survives: undefined, electionTimeout: undefined });
+  expect(serviceOf('set').patterns.map(({ id }) => id)).toEqual([
+    ...old.patterns.map(({ id }) => id),
+    'lists/generated',
+  ]);
+  expect(hintsFor(old)).toEqual([expect.stringContaining('`survives`')]);
+  expect(hintsFor(serviceOf('set'))).toEqual([]);
+});
+
+it.each([
+  [{ survives: undefined }, 'needs the promise `survives`'],
+  [{ survives: 'crash' }, 'as `survives`'],
+  [{ electionTimeout: undefined }, '`survives` needs `electionTimeout`'],
+  [{ electionTimeout: 2000 }, 'has 2000 as `electionTimeout`'],
+  [{ repairsTornWrites: true }, "needs `survives: 'power-loss'`"],
+  [{ toleratesWipedMinority: true, nodes: 2 }, 'needs three nodes'],
+  [{ hooks: { leave: async () => {} } }, '`leave` needs the hook `join`'],
+  [{ faults: { generated: ['kill'] } }, 'has a test called `generated`'],
+])('refuses %o', (changes, message) => {
+  expect(() => serviceOf('set', '', changes)).toThrow(message);
+});

@@ -1,0 +1,75 @@
+/** The pattern `generated` of a workload. It has the rounds of a contract, and the workload's own operations, final reads and checkers. */
+
+import { situation } from '../../../../harness/core/measure/situation.ts';
+import { seconds } from '../../../../harness/core/model/define.ts';
+import { onlyReads } from '../../../../harness/core/model/effects.ts';
+import type { FailurePattern, Scenario } from '../../../../harness/core/model/target.ts';
+import type { History, NodeId } from '../../../../harness/core/model/types.ts';
+import type { Checker } from '../../../../harness/core/model/verdict.ts';
+import { repeatFailedReads } from '../../../../harness/core/test/failed-reads.ts';
+import type { SearchedService } from '../../../../harness/service/promises.ts';
+import { nemesesOfReplicas, survivedCrashes } from '../../../search/faults.ts';
+import { exceptUnprovenTerms } from '../../consensus/rules/terms.ts';
+import { damagedMinority, nemesesOfDamage } from '../minority.ts';
+import { hashesOf } from '../promises.ts';
+import { recovered, unrepairedNodes } from '../recovery.ts';
+import { defaultDuration, generatedHistories } from '../search.ts';
+import { addsValues, awaitValues, keptValues } from './kept-values.ts';
+import { promisesOf } from './promises.ts';
+import { searchWorkload } from './steps.ts';
+
+/** For a service whose tests under load do not wait for a recovery. A round cannot end without one. */
+const usualRecoveryTime = seconds(60);
+
+export function workloadPattern(service: SearchedService, load: Scenario): Omit<FailurePattern, 'id' | 'worlds'> {
+  const promises = promisesOf(service);
+  const { liveness: _, varied: __, acceptedCrashes = [], ...shared } = load;
+  const recoverWithin = load.recoverWithin || usualRecoveryTime;
+  const mayRefuse = (history: History): readonly NodeId[] => unrepairedNodes(history, promises);
+  const keepsValues = addsValues(load.workload);
+  const scenario: Scenario = {
+    ...shared,
+    recoverWithin,
+    duration: defaultDuration,
+    concurrency: Math.max(load.concurrency, service.clientNodes.length),
+    faults: [],
+    checkCoverage: false,
+    // A node may exit when it is removed.
+    acceptedCrashes: [...acceptedCrashes, ...(service.hooks.includes('leave') ? service.nodes : [])],
+    checkers: [
+      situation,
+      ...(keepsValues ? [keptValues] : []),
+      recovered(mayRefuse),
+      ...load.checkers.map(amidElections),
+    ],
+    steps: {
+      nemeses: [
+        ...nemesesOfReplicas,
+        'crash-point',
+        ...nemesesOfDamage(promises),
+        ...survivedCrashes(promises),
+        ...(promises.toleratesClockJumps ? ['clock'] : []),
+      ],
+      run: (controls) => searchWorkload(controls, { promises, hooks: service.hooks, scenario, recoverWithin }),
+      async recover(controls) {
+        await repeatFailedReads(controls);
+        if (keepsValues) await awaitValues(controls, recoverWithin);
+      },
+      pacesWorkload: true,
+      isOpenEnded: true,
+      hasEpisodes: true,
+      mayRefuse,
+      mayStayDown: (history) => damagedMinority(history, promises),
+    },
+  };
+  const about = `The ${load.workload} workload meets drawn rounds of outages, crashes and hooks.`;
+  return {
+    ...generatedHistories,
+    flaws: [],
+    controls: [{ name: 'generated', about, scenario }],
+    contract: { mechanism: load.workload, symptoms: [], skipped: [], promiseHashes: hashesOf(promises) },
+  };
+}
+
+const amidElections = (checker: Checker): Checker =>
+  checker.name === 'split-brain' ? exceptUnprovenTerms(checker, (operation) => !onlyReads({}, operation)) : checker;

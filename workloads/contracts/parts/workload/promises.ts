@@ -1,0 +1,41 @@
+/** Reads the promises of a service whose workloads get the search. */
+
+import { z } from 'zod';
+import { mistake } from '../../../../harness/service/mistakes.ts';
+import type { SearchedService } from '../../../../harness/service/promises.ts';
+import { minorityPromises } from '../minority.ts';
+import { diskPromises, duration, flag, readPromises, survives } from '../promises.ts';
+
+const schema = z.object({
+  survives,
+  electionTimeout: duration.optional(),
+  ...diskPromises,
+  ...minorityPromises,
+  toleratesClockJumps: flag.optional(),
+});
+
+export type Promises = z.output<typeof schema>;
+
+/** @throws HarnessError for a promise or a hook that is invalid, or that needs another */
+export function promisesOf({ promises: given, hooks, nodes, clientNodes }: SearchedService): Promises {
+  const promises = readPromises('`defineService`', schema, { ...given });
+  const hasTimeout = promises.electionTimeout !== undefined;
+  if (clientNodes.length > 1 && !hasTimeout) {
+    throw mistake(
+      '`survives` needs `electionTimeout` if several nodes take requests.',
+      "Give the longest time for which the nodes wait for a silent one, such as `electionTimeout: '2s'`.",
+    );
+  }
+  function requireFor(names: readonly string[], need: string, isMet: boolean): void {
+    const name = names.find((one) => hooks.includes(one) || Reflect.get(promises, one) === true);
+    if (name !== undefined && !isMet) throw mistake(`\`${name}\` needs ${need}.`, `Add that, or remove \`${name}\`.`);
+  }
+  const ofMinority = Object.keys(minorityPromises);
+  requireFor(['repairsTornWrites'], "`survives: 'power-loss'`", promises.survives === 'power-loss');
+  requireFor(ofMinority, "`survives: 'kill'` or `'power-loss'`", promises.survives !== 'nothing');
+  requireFor([...ofMinority, 'leave'], 'three nodes and an `electionTimeout`', nodes.length >= 3 && hasTimeout);
+  requireFor(['transfer'], 'two nodes and an `electionTimeout`', nodes.length >= 2 && hasTimeout);
+  requireFor(['leave'], 'the hook `join`', hooks.includes('join'));
+  requireFor(['join'], 'the hook `leave`', hooks.includes('leave'));
+  return promises;
+}

@@ -1,0 +1,35 @@
+/** Asks a workload for the writes and reads that the search needs. */
+
+import { formatDuration } from '../../../../harness/core/measure/format.ts';
+import { isOk } from '../../../../harness/core/measure/outcomes.ts';
+import { commonestError } from '../../../../harness/core/measure/serving.ts';
+import { milliseconds } from '../../../../harness/core/model/define.ts';
+import { onlyReads } from '../../../../harness/core/model/effects.ts';
+import type { PacedWorkload, StepControls } from '../../../../harness/core/model/steps.ts';
+import type { Invocation, Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
+
+export interface Requests {
+  /** Sends the workload's next write, or another operation if it offers none. */
+  write(node: NodeId): Promise<Operation | undefined>;
+  /** Sends such an operation to each node until one succeeds, and gives up after the limit. Returns at once if the workload has none due. */
+  awaitSuccess(prefers?: (invocation: Invocation) => boolean): Promise<void>;
+}
+
+const retryPause = milliseconds(250);
+
+export function requestsOf(controls: StepControls, workload: PacedWorkload, limit: Nanos): Requests {
+  const { clientNodes, random, now, sleep, giveUp } = controls;
+  const isWrite = (invocation: Invocation): boolean => !onlyReads(workload.definition, invocation);
+  return {
+    write: (node) => workload.sendNext(node, random, isWrite),
+    async awaitSuccess(prefers = isWrite) {
+      for (const deadline = now() + limit; ; await sleep(retryPause)) {
+        const results = await Promise.all(clientNodes.map((node) => workload.sendNext(node, random, prefers)));
+        const sent = results.filter((operation) => operation !== undefined);
+        if (sent[0] === undefined || sent.some(isOk)) return;
+        if (now() >= deadline)
+          giveUp(`no \`${sent[0].action}\` succeeded within ${formatDuration(limit)} (${commonestError(sent)})`);
+      }
+    },
+  };
+}

@@ -1,0 +1,123 @@
+/** Describes a workload and its service to the search. */
+
+import { milliseconds } from '../../../../harness/core/model/define.ts';
+import type { PacedWorkload, StepControls } from '../../../../harness/core/model/steps.ts';
+import type { Scenario } from '../../../../harness/core/model/target.ts';
+import type { History, Nanos } from '../../../../harness/core/model/types.ts';
+import { abstained, type Checker } from '../../../../harness/core/model/verdict.ts';
+import { assert } from '../../../../harness/core/util/errors.ts';
+import { hookAction, memberHooks } from '../../../../harness/service/hooks.ts';
+import { type FaultChoice, isolating, onEach, survivedCrashes } from '../../../search/faults.ts';
+import type { Generation, Replicas } from '../../../search/generation.ts';
+import { nodeOfClient } from '../../../search/load.ts';
+import { runSearch } from '../../../search/search.ts';
+import { hooksByName } from '../hooks.ts';
+import { promisedDamages, unpromisedDamages } from '../minority.ts';
+import type { Promises } from './promises.ts';
+import { isPlainRead, readingOf } from './reads.ts';
+import { type Requests, requestsOf } from './requests.ts';
+
+interface Given {
+  readonly promises: Promises;
+  readonly hooks: readonly string[];
+  readonly scenario: Scenario;
+  readonly recoverWithin: Nanos;
+}
+
+const usualRate = 50;
+/** How many operations start together. Without that, transactions on a fast service would rarely overlap. */
+const groupSizes = [1, 1, 2, 4];
+const reactionOfOneNode = milliseconds(300);
+
+export async function searchWorkload(plain: StepControls, given: Given): Promise<string> {
+  const { workload, clientNodes, cluster, random } = plain;
+  const { promises, scenario } = given;
+  const { electionTimeout } = promises;
+  assert(workload !== undefined, 'the steps do not pace the workload');
+  const requests = requestsOf(plain, workload, given.recoverWithin);
+  await requests.awaitSuccess();
+  await requests.awaitSuccess((invocation) => isPlainRead(workload.definition, invocation));
+  await requests.awaitSuccess();
+
+  const controls: StepControls = {
+    ...plain,
+    rules: earlyCheckersAmong(workload.checkers, plain.soFar()),
+    hook: (call) => plain.hook({ ...call, action: hookAction(call.action) }),
+  };
+  const chores = given.hooks.filter((name) => !memberHooks.includes(name));
+  const isReplicated = electionTimeout !== undefined && cluster.nodes.length > 1;
+  return runSearch(controls, {
+    operate: operationsOf(controls, workload),
+    clients: scenario.concurrency,
+    rate: Math.min(usualRate, scenario.rate),
+    reactsWithin: electionTimeout ?? reactionOfOneNode,
+    faults: singleFaults(controls, promises),
+    hooks: chores.map((action) => () => controls.hook({ action, input: null, node: random.pick(clientNodes) })),
+    verify: () => requests.awaitSuccess(),
+    isExhausted: workload.isExhausted,
+    crashes: {
+      targets: () => ['all', ...cluster.nodes],
+      nemeses: () => survivedCrashes(promises),
+      hooksAt: (target) => hooksByName({ ...controls, has: () => true }, chores, clientNodes, target),
+    },
+    replicas: isReplicated ? replicasOf(controls, given, { workload, requests, electionTimeout }) : undefined,
+  });
+}
+
+function operationsOf({ clientNodes, random: shared }: StepControls, workload: PacedWorkload): Generation['operate'] {
+  return async (client, route) => {
+    const random = route?.random ?? shared;
+    const group = Array.from({ length: random.pick(groupSizes) }, (_, position) =>
+      workload.sendNext(route?.node ?? nodeOfClient(clientNodes, client + position), random),
+    );
+    const [first] = await Promise.all(group);
+    return first;
+  };
+}
+
+function singleFaults(controls: StepControls, promises: Promises): FaultChoice[] {
+  const { nodes } = controls.cluster;
+  return [
+    ...onEach(controls, survivedCrashes(promises), nodes.length > 1 ? ['all', ...nodes] : nodes),
+    ...onEach(controls, promises.toleratesClockJumps ? ['pause', 'clock'] : ['pause'], nodes),
+    ...isolating(controls, nodes),
+  ];
+}
+
+function replicasOf(
+  controls: StepControls,
+  { promises, hooks }: Given,
+  { workload, requests, electionTimeout }: { workload: PacedWorkload; requests: Requests; electionTimeout: Nanos },
+): Replicas {
+  const { cluster, clientNodes } = controls;
+  return {
+    ...readingOf(controls, workload.definition),
+    nodes: () => cluster.nodes,
+    crashes: () => survivedCrashes(promises),
+    damages: promisedDamages(promises),
+    unpromised: unpromisedDamages(promises),
+    electsLeader: true,
+    servesWithin: 4 * electionTimeout,
+    writeAt: (nodes) => clientNodes.filter((node) => nodes.includes(node)).map(requests.write),
+    hooks,
+  };
+}
+
+/**
+ * Lists the checkers that can judge a history without its final reads. One that cannot fails or throws on the first operations, which
+ * end with a write that nobody has read. Every checker still sees the whole run.
+ */
+function earlyCheckersAmong(checkers: readonly Checker[], opening: History): Checker[] {
+  return checkers.map(abstainingOnError).filter((checker) => checker.check(opening).valid !== 'invalid');
+}
+
+const abstainingOnError = (checker: Checker): Checker => ({
+  name: checker.name,
+  check(history) {
+    try {
+      return checker.check(history);
+    } catch {
+      return abstained(checker.name, 'it needs the whole history');
+    }
+  },
+});
