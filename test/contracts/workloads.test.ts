@@ -4,7 +4,7 @@ import { httpClient } from '../../api/index.ts';
 import { defineService, type ServiceInput } from '../../api/wrappers.ts';
 import { searchHints } from '../../controller/options/contracts.ts';
 import { limit } from '../../harness/core/generators/generators.ts';
-import { episodesOf } from '../../harness/core/measure/episodes.ts';
+import { episodesOf, failedEpisodeOf } from '../../harness/core/measure/episodes.ts';
 import { seconds } from '../../harness/core/model/define.ts';
 import type { Overrides } from '../../harness/core/model/finding.ts';
 import type { ClientFactory, Target, Workload } from '../../harness/core/model/target.ts';
@@ -57,6 +57,9 @@ const search = async (target: Target, overrides: Overrides = {}) =>
   itemAt(await runsOf(target, 'generated', 1, overrides), 0).run as FullRunResult;
 const problemsOf = (run: FullRunResult) => (run.valid === 'unknown' ? [whyInconclusive(run)] : run.anomalies);
 
+const stepsIn = (verdicts: FullRunResult['verdicts']) =>
+  verdicts.flatMap(({ anomalies }) => anomalies.flatMap(({ reproduction = [] }) => reproduction)).join('\n');
+
 const roundOf = (...steps: [delayMs: number, Role, Move][]): Round => ({
   kind: 'written steps',
   stream: 1,
@@ -79,10 +82,19 @@ describe.each(Object.keys(clients) as (keyof typeof clients)[])('the search with
 
   it('fails if a node goes on alone, and tells the steps', async () => {
     const { verdicts } = await search(serviceOf(workload, 'takes-over'), playing(longCut));
-    const [anomaly] = verdicts.flatMap(({ anomalies }) => anomalies);
-    expect(anomaly?.reproduction?.join('\n')).toContain('cut off');
+    expect(stepsIn(verdicts)).toContain('cut off');
   });
 });
+
+it.each(['set', 'deliveries'] as const)(
+  'tells the round in which `%s` lost a value, and not the last',
+  async (workload) => {
+    const calm: Round = { ...roundOf([100, 'all', { do: 'silence' }]), ending: 'read' };
+    const { verdicts } = await search(serviceOf(workload, 'takes-over'), playing(calm, longCut, calm, calm));
+    expect(stepsIn(verdicts)).toContain('The steps of round 2');
+    expect(failedEpisodeOf(verdicts)).toBe(2);
+  },
+);
 
 it('draws each kind of round, reads every node, and replays from the stored rounds', async () => {
   const service = serviceOf('txn-list-append', '', { scenario: { rate: 10 } });
@@ -134,8 +146,8 @@ it('gives a replica time to catch up', async () => {
     serviceOf('set', '', { clients: { set: lagging } }),
     playing({ ...restart, ending: 'read' }),
   );
-  const finalReads = run.history.operations.filter(({ phase, node }) => phase === 'final' && node === 'n2');
-  expect(finalReads[0]?.completion.output).toEqual([]);
+  const reads = run.history.operations.filter(({ action, node }) => action === 'read' && node === 'n2');
+  expect(reads.findLast(({ calledAt }) => calledAt < seconds(4))?.completion.output).toEqual([]);
   expect(problemsOf(run)).toEqual([]);
 });
 

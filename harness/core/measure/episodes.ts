@@ -3,7 +3,7 @@
 import { hookFault } from '../model/steps.ts';
 import type { History, KnownViolation, Nanos, NodeEvent } from '../model/types.ts';
 import type { Anomaly, Verdict } from '../model/verdict.ts';
-import { type PlayedRound, reproductionOf, seenAt } from '../search/reproduction.ts';
+import { type PlayedRound, reproductionOf, suspectTimeOf } from '../search/reproduction.ts';
 import type { Round } from '../search/round.ts';
 import { mostRelevant } from '../test/known.ts';
 import type { LogLine } from '../trace/trace.ts';
@@ -118,7 +118,7 @@ export function withEpisodes(
   const stepsTo = (anomaly: Anomaly): string[] =>
     played === undefined ? roundsBefore(history, anomaly) : reproductionOf(history, played, anomaly, logs);
   function placed(anomaly: Anomaly): Anomaly {
-    const episode = episodeAt(episodes, played === undefined ? timeOf(anomaly) : seenAt(history, anomaly));
+    const episode = episodeAt(episodes, played === undefined ? timeOf(anomaly) : suspectTimeOf(history, anomaly));
     const isFirstOfName = byTime.find(({ name }) => name === anomaly.name) === anomaly;
     const reproduction = isFirstOfName ? stepsTo(anomaly) : [];
     return {

@@ -27,22 +27,37 @@ export function reproductionOf(
 ): string[] {
   const time = seenAt(history, anomaly);
   const begun = played.filter(({ from }) => from <= time);
-  const told = begun.length > maxRounds ? begun.slice(-1) : begun;
+  const suspectedAt = suspectTimeOf(history, anomaly);
+  const told = begun.length > maxRounds ? begun.filter(({ from }) => from <= suspectedAt).slice(-1) : begun;
   const notes = history.events.filter(({ kind, name, at }) => kind === 'note' && name === stepNote && at <= time);
-  const steps = told.flatMap((one, index) => {
-    const end = told[index + 1]?.from ?? Number.POSITIVE_INFINITY;
+  const steps = told.flatMap((one) => {
+    const end = begun[begun.indexOf(one) + 1]?.from ?? Number.POSITIVE_INFINITY;
     const own = notes.filter(({ at }) => one.from <= at && at < end);
     return [titleOf(one), ...own.map(({ at, data }, step) => stepLine(`${step + 1}.`, at, String(data)))];
   });
   return [
     ...(steps.length > 0 ? steps : ['Before the first step:']),
+    ...(told.at(-1) === begun.at(-1)
+      ? []
+      : ['The write was made then. Nothing was read until the end, so a later round may have lost it.']),
     stepLine('✕', time, [anomaly.because, ...laterReads(history, anomaly)].join(' ')),
     ...nodeLines(history, time, logs),
   ].map(visible);
 }
 
+/** Finds a time in the round that most likely caused the violation. If a queue is read only at the end, that is the time of the lost write. */
+export function suspectTimeOf(history: History, anomaly: Anomaly): Nanos {
+  const { operations } = history;
+  const last = operations[anomaly.operations.at(-1) ?? -1];
+  const isReadOnlyAtEnd =
+    anomaly.name === 'lost-write' &&
+    last?.phase === 'final' &&
+    operations.find(({ action }) => action === last.action)?.phase === 'final';
+  return isReadOnlyAtEnd && anomaly.at !== undefined ? anomaly.at : seenAt(history, anomaly);
+}
+
 /** Finds when the violation showed. For a lost write, that is the read which missed it, and for an outage its last request. */
-export function seenAt({ operations, endedAt }: History, anomaly: Anomaly): Nanos {
+function seenAt({ operations, endedAt }: History, anomaly: Anomaly): Nanos {
   const { at = endedAt, counterexample } = anomaly;
   if (counterexample !== undefined) return at;
   const proof = anomaly.operations.flatMap((index) => operations[index] ?? []);

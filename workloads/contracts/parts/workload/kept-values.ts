@@ -6,12 +6,14 @@
 import { withLossCount } from '../../../../checkers/lib/losses.ts';
 import { counted, formatDuration } from '../../../../harness/core/measure/format.ts';
 import { isOk } from '../../../../harness/core/measure/outcomes.ts';
+import { lastHealAt } from '../../../../harness/core/measure/phases.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import { type RecoveryOutcome, recoveryNote, type StepControls } from '../../../../harness/core/model/steps.ts';
 import type { History, Json, Nanos, Operation } from '../../../../harness/core/model/types.ts';
 import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
 import { defined } from '../../../../harness/core/util/defined.ts';
 import { groupBy } from '../../../../harness/core/util/groups.ts';
+import { calledIn } from '../../../lib/timeline.ts';
 import { endOf } from '../history.ts';
 import { notesOf } from '../limits.ts';
 
@@ -44,8 +46,8 @@ function writesOf(operation: Operation): Access[] {
   return appends.map(([, list, value]) => ({ operation, key: list, value }));
 }
 
-/** A final read has one key. */
-function finalReadOf(operation: Operation): Access {
+/** @param operation reads one key */
+function readOf(operation: Operation): Access {
   const { action, key = '', input, completion } = operation;
   if (action !== 'txn') return { operation, key, value: completion.output ?? null };
   const value = (completion.output as TransactionSteps | undefined)?.[0]?.[2] ?? null;
@@ -54,8 +56,14 @@ function finalReadOf(operation: Operation): Access {
 
 const has = ({ value: values }: Access, { value }: Access): boolean => Array.isArray(values) && values.includes(value);
 
-function gapsIn({ operations, header }: History): { readonly compared: number; readonly gaps: readonly Gap[] } {
-  const reads = operations.filter(({ phase }) => phase === 'final').map(finalReadOf);
+interface Comparison {
+  readonly compared: number;
+  readonly gaps: readonly Gap[];
+}
+
+/** Looks for what the `operations` have added in each node's last of the `readings` of that key. */
+function compare({ operations, header }: History, readings: readonly Operation[]): Comparison {
+  const reads = readings.map(readOf);
   const lastReads = new Map(reads.map((read) => [`${read.operation.node} ${read.key}`, read]));
   const answered = groupBy(
     [...lastReads.values()].filter(({ operation }) => isOk(operation)),
@@ -77,16 +85,31 @@ function gapsIn({ operations, header }: History): { readonly compared: number; r
   return { compared, gaps: gaps.filter(({ having }) => having.length > 0 || !mayLose) };
 }
 
-/** Repeats the final reads of the keys that lack a value, until all nodes have it or the time is up. */
-export async function awaitValues({ soFar, send, sleep, now }: StepControls, limit: Nanos): Promise<void> {
+const finalReadsOf = ({ operations }: History): Operation[] => operations.filter(({ phase }) => phase === 'final');
+
+/**
+ * Repeats those of the reads whose key lacks a value, for `limit` after the last heal and write. Resolves to whether none is missing.
+ *
+ * @param since only the values that were added since then count
+ */
+export async function awaitValues(
+  { soFar, send, sleep, now }: StepControls,
+  limit: Nanos,
+  first: readonly Operation[] = finalReadsOf(soFar()),
+  since: Nanos = 0,
+): Promise<boolean> {
   const start = now();
-  while (now() < start + limit) {
-    const behind = new Set(gapsIn(soFar()).gaps.flatMap(({ lacking, having }) => [...lacking, ...having]));
-    if (behind.size === 0) return;
-    await sleep(Math.min(Math.max(shortestPause, now() - start), start + limit - now()));
-    for (const { operation } of behind) {
+  const writes = { ...soFar(), operations: calledIn(soFar().operations, { from: since, to: start }) };
+  const lastWrite = writes.operations.findLast((operation) => writesOf(operation).length > 0);
+  const deadline = Math.max(lastHealAt(writes), lastWrite?.calledAt ?? 0) + limit;
+  const reads = [...first];
+  for (;;) {
+    const { gaps } = compare(writes, reads);
+    if (gaps.length === 0 || now() >= deadline) return gaps.length === 0;
+    await sleep(Math.min(Math.max(shortestPause, now() - start), deadline - now()));
+    for (const { operation } of new Set(gaps.flatMap(({ lacking, having }) => [...lacking, ...having]))) {
       const { action, key, input, node } = operation;
-      await send({ action, input, node, ...defined({ key }) });
+      reads.push(await send({ action, input, node, ...defined({ key }) }));
     }
   }
 }
@@ -96,7 +119,7 @@ export const keptValues: Checker = {
   check(history) {
     const [outcome] = notesOf<RecoveryOutcome>(history, recoveryNote);
     if (outcome?.result !== 'recovered') return abstained(name, 'the nodes have not had their time to catch up');
-    const { compared, gaps } = gapsIn(history);
+    const { compared, gaps } = compare(history, finalReadsOf(history));
     const lost = gaps.filter(({ having }) => having.length === 0);
     const diverged = gaps.filter(({ having }) => having.length > 0);
     const anomalies = [lost, diverged].flatMap((ofKind) => ofKind.slice(0, maxListed).map(anomalyOf));

@@ -20,11 +20,10 @@ export const isPlainRead = (workload: Workload, invocation: Invocation): boolean
   onlyReads(workload, invocation) &&
   (invocation.action === 'txn' || (invocation.action === 'read' && invocation.input === null));
 
+export type Reading = Pick<Replicas, 'readers' | 'readNewest' | 'audit'>;
+
 /** There are no readers unless a plain read has succeeded by now. */
-export function readingOf(
-  controls: StepControls,
-  workload: Workload,
-): Pick<Replicas, 'readers' | 'readNewest' | 'audit'> {
+export function readingOf(controls: StepControls, workload: Workload): Reading {
   const { clientNodes, send, soFar } = controls;
   const first = soFar().operations.find((operation) => isPlainRead(workload, operation) && isOk(operation));
 

@@ -1,5 +1,6 @@
 /** Describes a workload and its service to the search. */
 
+import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
 import type { PacedWorkload, StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Scenario } from '../../../../harness/core/model/target.ts';
@@ -13,8 +14,9 @@ import { nodeOfClient } from '../../../search/load.ts';
 import { runSearch } from '../../../search/search.ts';
 import { hooksByName } from '../hooks.ts';
 import { promisedDamages, unpromisedDamages } from '../minority.ts';
+import { addsValues, awaitValues } from './kept-values.ts';
 import type { Promises } from './promises.ts';
-import { isPlainRead, readingOf } from './reads.ts';
+import { isPlainRead, type Reading, readingOf } from './reads.ts';
 import { type Requests, requestsOf } from './requests.ts';
 
 interface Given {
@@ -44,6 +46,7 @@ export async function searchWorkload(plain: StepControls, given: Given): Promise
     rules: earlyCheckersAmong(workload.checkers, plain.soFar()),
     hook: (call) => plain.hook({ ...call, action: hookAction(call.action) }),
   };
+  const access = { ...requests, ...readingOf(controls, workload.definition) };
   const chores = given.hooks.filter((name) => !memberHooks.includes(name));
   const isReplicated = electionTimeout !== undefined && cluster.nodes.length > 1;
   return runSearch(controls, {
@@ -53,14 +56,14 @@ export async function searchWorkload(plain: StepControls, given: Given): Promise
     reactsWithin: electionTimeout ?? reactionOfOneNode,
     faults: singleFaults(controls, promises),
     hooks: chores.map((action) => () => controls.hook({ action, input: null, node: random.pick(clientNodes) })),
-    verify: () => requests.awaitSuccess(),
+    verify: verifying(controls, given, access),
     isExhausted: workload.isExhausted,
     crashes: {
       targets: () => ['all', ...cluster.nodes],
       nemeses: () => survivedCrashes(promises),
       hooksAt: (target) => hooksByName({ ...controls, has: () => true }, chores, clientNodes, target),
     },
-    replicas: isReplicated ? replicasOf(controls, given, { workload, requests, electionTimeout }) : undefined,
+    replicas: isReplicated ? replicasOf(controls, given, access, electionTimeout) : undefined,
   });
 }
 
@@ -72,6 +75,26 @@ function operationsOf({ clientNodes, random: shared }: StepControls, workload: P
     );
     const [first] = await Promise.all(group);
     return first;
+  };
+}
+
+/** Ends the run in the round that has lost a value, so that this round is told. The final reads then prove the loss. */
+function verifying(
+  controls: StepControls,
+  { scenario, recoverWithin }: Given,
+  { awaitSuccess, audit, readers }: Requests & Reading,
+): () => Promise<void> {
+  const { soFar, now, giveUp } = controls;
+  const roundEnds: Nanos[] = [];
+  return async () => {
+    await awaitSuccess();
+    if (!addsValues(scenario.workload)) return;
+    const since = roundEnds.at(-2) ?? 0;
+    const before = soFar().operations.length;
+    await audit(readers, since);
+    const isComplete = await awaitValues(controls, recoverWithin, soFar().operations.slice(before), since);
+    if (!isComplete) giveUp(`a node lacked acknowledged values for ${formatDuration(recoverWithin)}`);
+    roundEnds.push(now());
   };
 }
 
@@ -87,18 +110,21 @@ function singleFaults(controls: StepControls, promises: Promises): FaultChoice[]
 function replicasOf(
   controls: StepControls,
   { promises, hooks }: Given,
-  { workload, requests, electionTimeout }: { workload: PacedWorkload; requests: Requests; electionTimeout: Nanos },
+  { readers, readNewest, audit, write }: Requests & Reading,
+  electionTimeout: Nanos,
 ): Replicas {
   const { cluster, clientNodes } = controls;
   return {
-    ...readingOf(controls, workload.definition),
+    readers,
+    readNewest,
+    audit,
     nodes: () => cluster.nodes,
     crashes: () => survivedCrashes(promises),
     damages: promisedDamages(promises),
     unpromised: unpromisedDamages(promises),
     electsLeader: true,
     servesWithin: 4 * electionTimeout,
-    writeAt: (nodes) => clientNodes.filter((node) => nodes.includes(node)).map(requests.write),
+    writeAt: (nodes) => clientNodes.filter((node) => nodes.includes(node)).map(write),
     hooks,
   };
 }
