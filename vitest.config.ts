@@ -40,7 +40,7 @@ const isolated = [
   'controller/options/offline.test.ts',
   'controller/running/clusters.test.ts',
   'harness/worlds/compose/{compose-file,differential,variable-uses}.test.ts',
-  'harness/worlds/docker/{other-engines,engine/credentials,nodes/container-node}.test.ts',
+  'harness/worlds/docker/{other-engines,clients/client-ports,engine/credentials,nodes/container-node}.test.ts',
   'harness/worlds/docker/agent/clock/*.test.ts',
   'harness/worlds/process/*.test.ts',
   'harness/points/{explorer,recorded/verdicts}.test.ts',

@@ -3,7 +3,7 @@
 import { Redis } from 'ioredis';
 import { composeFile, defineConfig, defineService, replication } from 'pitchpole';
 
-/** A port changes when its container restarts, and a retry would hide an unknown outcome. So each call has its own connection. */
+/** A retry would hide an unknown outcome, so each call has its own connection. */
 function connect<Result>(address: string, use: (redis: Redis) => Promise<Result>): Promise<Result> {
   const options = { retryStrategy: () => null, commandTimeout: 2000, enableReadyCheck: false, disableClientInfo: true };
   const redis = new Redis(`redis://${address}`, options).on('error', () => {});

@@ -35,6 +35,7 @@ const move = variants<Move['do']>('do', {
   cut: { what: oneOf('deaf', 'mute', 'link') },
   hold: {},
   stall: {},
+  'lose-answers': { share: number },
   slow: { byMs: number },
   send: { what: oneOf('requests', 'reads'), count },
   silence: {},

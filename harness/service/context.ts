@@ -46,11 +46,11 @@ export interface ServiceContext extends BrowserRequests, Queries {
 }
 
 /** Returns a function that gives each run a value of its own. */
-export function perRun<Value>(create: () => Value): (connection: Connection) => Value {
+export function perRun<Value>(create: (connection: Connection) => Value): (connection: Connection) => Value {
   const values = new WeakMap<object, Value>();
   return (connection) => {
     const run = connection.stack ?? connection;
-    if (!values.has(run)) values.set(run, create());
+    if (!values.has(run)) values.set(run, create(connection));
     return values.get(run) as Value;
   };
 }

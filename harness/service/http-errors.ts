@@ -6,6 +6,7 @@ export interface Failure {
   readonly message: string;
   /** True if the request certainly had no effect. */
   readonly rejected: boolean;
+  readonly isRefusedConnection?: boolean;
   readonly kind?: ErrorKind;
   readonly status?: number;
 }
@@ -55,5 +56,6 @@ export function classify(error: unknown, timeoutMs: number): Failure | undefined
   // `fetch` puts the network error in `cause`.
   const { code, message } = (error.cause ?? {}) as { readonly code?: string; readonly message?: string };
   if (code === undefined && message === undefined) return undefined;
-  return { message: [code, message].filter(Boolean).join(': '), rejected: code === 'ECONNREFUSED' };
+  const isRefusedConnection = code === 'ECONNREFUSED';
+  return { message: [code, message].filter(Boolean).join(': '), rejected: isRefusedConnection, isRefusedConnection };
 }

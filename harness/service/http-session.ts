@@ -47,8 +47,8 @@ export interface HttpRequests {
   /** Requests to another service or node: `at('bank').get('/transfers')`. Default for `port`: its first. */
   at(service: string, port?: number): HttpRequests;
   /**
-   * The `host:port` of any service's published port, for your own driver. It changes when the service restarts, so open a new
-   * connection each time. Default for `port`: the service's first.
+   * The `host:port` of any service's published port, for your own driver. It is the same after a restart. Of several
+   * replicas, it names one that runs. Default for `port`: the service's first.
    */
   address(service: string, port?: number): string;
   /** The requests that a stub has received: `stub('pay.example').effects('POST /v1/charges')`. */
@@ -158,6 +158,8 @@ export async function overHttp(
   } catch (error) {
     const failure = classify(error, timeoutMs);
     if (failure === undefined) throw error;
+    // A driver may have sent the request on an earlier connection.
+    if (failure.isRefusedConnection && !session.hasMet(error) && !connection.trustsRefusals) session.bypass();
     if (isRead || (failure.rejected && !session.mayHaveWritten())) return noted(rejection(failure), failure);
     if (!failure.rejected) return noted(completionOf('info', failure), failure);
     const message = `${failure.message} (another request of this operation may have been applied)`;
@@ -182,6 +184,7 @@ function openSession(
   let endedNotFound = false;
   let isClosed = false;
   let isNewVisitor = false;
+  const networkErrors = new Set<unknown>();
 
   const explain = (error: unknown): string => classify(error, timeoutMs)?.message ?? String(error);
 
@@ -207,6 +210,7 @@ function openSession(
     const response = await transport(url, { ...request, headers: allHeaders, timeoutMs, host }).catch(
       (error: unknown) => {
         observer?.failed(explain(error));
+        networkErrors.add(error);
         throw error;
       },
     );
@@ -265,6 +269,8 @@ function openSession(
     track,
     /** The reason why the outcome is unknown even if the action returned normally, such as a timeout that it caught. */
     uncertainty: () => uncertainty ?? (pendingWrites > 0 ? { message: 'a request was still in flight' } : undefined),
+    /** Whether one of its own requests, which are never repeated, got this network error. */
+    hasMet: (error: unknown) => networkErrors.has(error),
     endedNotFound: () => endedNotFound,
     writes: () => writes,
     isNewVisitor: () => isNewVisitor,

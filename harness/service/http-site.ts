@@ -1,5 +1,7 @@
 /** Maps the address under which an application knows itself into the run. No connection is ever made to that address. */
+
 import { serviceOf } from '../core/faults/topology.ts';
+import { closedAddress } from '../core/model/stack/closed-address.ts';
 import type { Connection } from '../core/model/target.ts';
 import type { NodeId } from '../core/model/types.ts';
 import { mistake, preview } from './mistakes.ts';
@@ -30,9 +32,12 @@ export function parsePublicUrl(text: string): URL {
 }
 
 export function siteOf(connection: Connection, node: NodeId, publicUrl: URL | undefined): Site {
+  // An error then says that the node is down.
+  const addressOf: Connection['address'] = (to, port) =>
+    connection.stack?.isDown?.(to) ? closedAddress : connection.address(to, port);
   const at = (to: string, path: string, port?: number): Place => ({
     to,
-    url: new URL(`http://${connection.address(to, port)}${path}`),
+    url: new URL(`http://${addressOf(to, port)}${path}`),
   });
   const placeOfLink: Site['placeOfLink'] = ({ host, pathname, search }) =>
     host === publicUrl?.host ? at(node, pathname + search) : undefined;

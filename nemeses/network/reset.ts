@@ -4,6 +4,7 @@
  *
  * - `everyMs`: Time between resets, in milliseconds. Default: 200.
  * - `share`: Resets a connection with this probability whenever it carries a segment of data, instead of every `everyMs`. Only for unmodified programs in the simulator. Default: not set.
+ * - `answers`: Loses this share of the answers to clients, instead of resetting every `everyMs`. The request takes effect, and its connection stays silent for up to 400 ms and is then reset. Not for simulated mechanisms. Default: not set.
  * - `between`: Aims the fault at one link, such as `['api', 'db']`. Each name is a node, a service, a role or a helper. `'next'` takes each link that carries traffic in turn. Default: no single link.
  * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
  * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
@@ -24,16 +25,21 @@ export const reset = defineNemesis({
   name: 'reset',
   about: 'repeatedly resets the client and peer connections of nodes',
   needs: ['reset'],
-  options: ['between', ...selectionOptions, 'everyMs', 'share'],
+  options: ['between', ...selectionOptions, 'everyMs', 'share', 'answers'],
   validate(options, topology) {
     readBetween(options, topology);
     validateTarget(options, topology);
+    const other = ['everyMs', 'share', 'between'].find((name) => options[name] !== undefined);
+    if (options.answers !== undefined && other !== undefined) {
+      refuse('answers', options.answers, `Give either \`answers\` or \`${other}\`.`);
+    }
     if (options.share !== undefined && options.everyMs !== undefined) {
       refuse('everyMs', options.everyMs, 'Give either `everyMs` or `share`.');
     }
   },
   async inject(context, options) {
     const { cluster } = context;
+    if (options.answers !== undefined) return loseAnswers(context, options);
     if (options.share !== undefined) return resetAtSegments(context, options);
     const every = durationOption(options, 'everyMs', 200);
     if (options.between !== undefined) {
@@ -52,6 +58,20 @@ export const reset = defineNemesis({
     return awaitOnHeal(loop());
   },
 });
+
+async function loseAnswers(context: FaultContext, options: JsonObject): Promise<undefined> {
+  const { cluster } = context;
+  const share = shareOption(options, 'answers', 0);
+  if (!cluster.can.has('lost-answers')) {
+    context.skip(`cannot lose answers here: ${cluster.cannot.get('lost-answers')}`);
+    return undefined;
+  }
+  const nodes = await selectNodes(context, options);
+  if (nodes === undefined) return undefined;
+  context.record(nodes, `${nodes.join(' ')}: ${percent(share)} of the answers to clients lost`);
+  await context.inflict(cluster.inject({ kind: 'lost-answers', nodes, share }));
+  return undefined;
+}
 
 /** A reset at a fixed time rarely falls between a request and its reply. This one always hits data in flight. */
 async function resetAtSegments(context: FaultContext, options: JsonObject): Promise<undefined> {

@@ -14,7 +14,7 @@ const withHooks = { file: fromRoot('workloads/contracts/parts/client.ts'), name:
 export const contractsPage = (): string =>
   page(
     'Contracts',
-    "A contract says which mechanism a service [implements](../guides/test-a-mechanism.md). Import its function from `pitchpole`. Durations are text, such as `'2s'`. Operations go into `client`, hooks into `hooks`, and each receives a [`ContractCall`](api.md#contractcall). A [Node.js module](modules.md) exports them instead.",
+    "A contract says which mechanism a service [implements](../guides/test-a-mechanism.md). Import its function from `pitchpole`. Durations are text, such as `'2s'`. Operations go into `client`, hooks into `hooks`, and each receives a [`ContractCall`](api.md#contractcall). Any `client` may also have [`open` and `close`](drivers.md#sessions). A [Node.js module](modules.md) exports them instead.",
     table(['Option of a contract with hooks', 'Description'], membersOf(withHooks).map(row)),
     `Mechanisms: ${[...contracts.keys()].map(link).join(', ')}.`,
     ...[...contracts.values()].map(section),
@@ -51,7 +51,9 @@ function section({ mechanism, patterns, promises, operations, hooks = {} }: Cont
     const names = Object.keys(accepted);
     const at = { file, name: `${capitalize(name)}${suffix}` };
     if (names.length === 0) return '';
-    const members = membersOf(at).filter((member) => !['client', 'hooks', 'hookTimeout'].includes(member.name));
+    const members = membersOf(at).filter(
+      (member) => !['client', 'hooks', 'hookTimeout', 'open', 'close'].includes(member.name),
+    );
     const declared = members.map((member) => member.name);
     if (declared.sort().join() !== names.sort().join()) fail(at, `must have the fields ${names.join(', ')}`);
     return table([head, 'Description'], members.map(row));

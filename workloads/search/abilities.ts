@@ -45,6 +45,7 @@ export function abilitiesOf(controls: StepControls, generation: Generation): Abi
     cut: isReplicated && replicas.electsLeader,
     hold: isReplicated && can.has('hold'),
     stall: isReplicated && replicas.electsLeader && can.has('stall'),
+    'lose-answers': can.has('reset') && can.has('lost-answers'),
     slow: isReplicated,
     send: isReplicated,
     silence: true,

@@ -4,7 +4,7 @@ import { takeoversOf } from '../../checkers/coordination/leadership.ts';
 import { isOk } from '../../harness/core/measure/outcomes.ts';
 import { loadOperations } from '../../harness/core/measure/phases.ts';
 import { type HookOutcome, hookFault, hookOutcomeNote } from '../../harness/core/model/steps.ts';
-import type { NodeId } from '../../harness/core/model/types.ts';
+import type { Fault, NodeId } from '../../harness/core/model/types.ts';
 import type { SearchCoverage } from '../../harness/core/search/coverage.ts';
 import type { Move } from '../../harness/core/search/round.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
@@ -60,7 +60,10 @@ export function coverageOf(search: Search, abilities: Abilities): SearchCoverage
       hooks: countEach(hooks.map(({ action, type }) => (type === 'ok' ? `\`${action}\`` : 'that did not succeed'))),
       'crash sites':
         seen === 0 ? {} : { tried, seen, ...(sites.lateStarts > 0 && { 'starts traced late': sites.lateStarts }) },
-      seen: reportsLeaders(history) ? { 'leader changes': takeoversOf(history).length } : {},
+      seen: {
+        ...(reportsLeaders(history) && { 'leader changes': takeoversOf(history).length }),
+        ...(tally.of('moves', 'lose-answers') > 0 && { 'lost answers': countLostAnswers(faults) }),
+      },
     },
     goals: Object.fromEntries([...goalsOfMoves(search, abilities), ...goalsOfReads(search), ...goalsOfHooks(hooks)]),
     remarks: [
@@ -103,6 +106,11 @@ const goalsOfHooks = (calls: readonly HookOutcome[]): Goal[] =>
   ]);
 
 export const describeFailedHook = (action: string): string => `the hook \`${action}\` never succeeded`;
+
+const countLostAnswers = (faults: readonly Fault[]): number =>
+  faults
+    .filter(({ options }) => options.answers !== undefined)
+    .reduce((sum, { healed }) => sum + (healed[0]?.affected ?? 0), 0);
 
 const countEach = (items: readonly string[]): Record<string, number> =>
   Object.fromEntries(groupsOf(items, (item) => item).map((same) => [same[0], same.length]));

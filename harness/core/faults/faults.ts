@@ -84,6 +84,8 @@ type ProcessFault =
   | ({ readonly kind: 'reset' } & ToPeers)
   /** Until it is healed, each TCP segment with data to or from the nodes resets its connection with probability `share`. */
   | ({ readonly kind: 'segment-reset'; readonly share: number } & ToPeers)
+  /** Drops `share` of what the nodes send to clients. Such a connection stays silent for up to 400 ms, and is then reset. */
+  | { readonly kind: 'lost-answers'; readonly share: number }
   /** Holds what other nodes send on the TCP connections that are open now. Healing delivers it, even through a later `cut`. */
   | { readonly kind: 'stall' }
   /** Kills the process and corrupts a file. Healing restarts the process on the corrupted data. */

@@ -47,6 +47,8 @@ const firstRevisionWith = {
   storedRounds: 4,
   /** In the simulator, an `inspect` path is requested without `fetch`. */
   plainStatus: 4,
+  /** Only a refused connection of pitchpole's own requests shows that an operation had no effect. */
+  provenRefusals: 4,
 };
 
 export const runsWith = (change: keyof typeof firstRevisionWith, { revision = 0 }: HistoryHeader): boolean =>

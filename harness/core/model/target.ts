@@ -9,6 +9,7 @@ import type { Configuration } from './configuration.ts';
 import type { NodeFactory } from './node.ts';
 import type { FailurePattern, Sabotage } from './pattern.ts';
 import type { SystemContainer } from './stack/container.ts';
+import type { Reach } from './stack/discovery.ts';
 import type { DockerRedirect, RedirectOptions } from './stack/docker-calls.ts';
 import type { OwnContainer, OwnFolder } from './stack/own-container.ts';
 import type { ServiceProgram } from './stack/service-program.ts';
@@ -86,6 +87,16 @@ export interface RunningStack {
   redirectDocker?(options: RedirectOptions): DockerRedirect | undefined;
   /** Whether the run's network has no way out. Containers only. */
   readonly isIsolated?: boolean;
+  /** Runs code whose TCP connections may use the names and addresses of the run's network. Containers only. */
+  asClient?<Result>(reach: Reach, work: () => Result): Result;
+  /** What another process must use in place of a result of `Connection.address`, so that its answers can be lost. Containers only. */
+  addressForProgram?(address: string): string;
+  /** Whether no container with this name takes connections now. Containers only. */
+  isDown?(container: string): boolean;
+  /** How often a container has been started. Containers only. */
+  startsOf?(container: NodeId): number;
+  /** Calls `release` before the containers are removed, and waits up to 5 s for it. Containers only. */
+  atEnd?(release: () => Promise<void>): void;
 }
 
 /** A client's access to the nodes, in any world. It never retries, queues or reconnects implicitly. */
@@ -118,6 +129,8 @@ export interface Connection {
   readonly skipsIdleTime?: boolean;
   /** A contract's completions get the notes that 0.11.0 added. Not set in the replay of an older run. */
   readonly notesAnswers?: boolean;
+  /** A refused connection of the user's own code counts as no effect. Only set in the replay of an older simulated run. */
+  readonly trustsRefusals?: boolean;
 }
 
 /** Performs the workload's operations against the target. */

@@ -79,6 +79,8 @@ export type Move =
   | { readonly do: 'hold' }
   /** Its open connections stall, and new ones work. When it returns, the old messages arrive. */
   | { readonly do: 'stall' }
+  /** Until all return, this share of the answers to clients is lost, and their connections break. */
+  | { readonly do: 'lose-answers'; readonly share: number }
   /** All links are slow for the rest of the round. */
   | { readonly do: 'slow'; readonly byMs: number }
   /** Sends operations without waiting for their answers: any of the load, or reads of the newest write. */

@@ -7,7 +7,7 @@ import type { Endpoint } from './exchange.ts';
 export interface Route {
   /** Absent for the application. */
   readonly to?: Endpoint;
-  /** The `host:port` in the run. It changes if the container restarts. */
+  /** The `host:port` in the run. Of several replicas, it names one that runs. */
   address(): string;
   /** Called for each connection that does not speak HTTP/1. */
   unrecorded?(isTls: boolean): void;

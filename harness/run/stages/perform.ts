@@ -4,6 +4,7 @@ import { nothing } from '../../core/generators/generators.ts';
 import type { RunResult } from '../../core/model/finding.ts';
 import { runsWith } from '../../core/model/revision.ts';
 import { namingOutages } from '../../core/model/stack/closed-address.ts';
+import { followingDiscovery } from '../../core/model/stack/discovery.ts';
 import type { Client, Connection, Workload, WorkloadPlan } from '../../core/model/target.ts';
 import type { WorldKind } from '../../core/model/types.ts';
 import type { World } from '../../core/model/world.ts';
@@ -70,8 +71,10 @@ interface Clients {
 function clientsOf({ config, workload, client, header, random, recorder }: PreparedRun): Clients {
   const { scenario, settings, test } = config;
   const features = { skipsIdleTime: skipsIdleTime(scenario, header), notesAnswers: runsWith('answerNotes', header) };
+  // The clients of the other tests have always been free to call a server of the host.
+  const reach = scenario.steps?.pacesWorkload ? 'own-containers' : 'anywhere';
   function open(connection: Connection): Client {
-    const opened = client({ ...connection, ...features }, settings);
+    const opened = followingDiscovery(client, reach)({ ...connection, ...features }, settings);
     return runsWith('namedOutages', header) ? namingOutages(opened) : opened;
   }
   const sabotage = test?.sabotage;

@@ -12,12 +12,14 @@ import { caughtUp } from '../../core/faults/caught-up.ts';
 import type { Cluster } from '../../core/faults/cluster.ts';
 import { methodsOf } from '../../core/faults/cluster-methods.ts';
 import { type FaultTable, injectFrom } from '../../core/faults/faults.ts';
+import { createAnswerLoss } from '../../core/faults/lost-answers.ts';
 import { createAdministration } from '../../core/faults/membership.ts';
 import { countingTraffic } from '../../core/faults/traffic.ts';
 import type { Reply, System } from '../../core/model/target.ts';
 import { isSystem } from '../../core/model/target-kinds.ts';
 import type { Evidence, Json, JsonObject, Nanos, NodeId } from '../../core/model/types.ts';
 import { errorMessage } from '../../core/util/errors.ts';
+import { createRandom } from '../../core/util/random.ts';
 import { ports } from './entry/settings.ts';
 import { capabilitiesOf } from './faults/capabilities.ts';
 import { connectionFaults } from './faults/connection-faults.ts';
@@ -90,11 +92,21 @@ export function createCluster(parts: ClusterParts): Cluster {
     post(nodeOf(id), '/request', body, timeout / 1e6);
 
   const { faults, restart, syncDisks, tearWrite } = processFaults(parts, injector, inspect, active, limits);
+  const lossRandom = createRandom(parts.recorder.header.seed).split('lost answers');
   const table: FaultTable = {
     ...faults,
     ...networkFaults(parts, injector, active),
     ...machineFaults(parts, injector, limits),
     ...connectionFaults(parts, injector),
+    async 'lost-answers'(fault) {
+      if (!can.has(fault.kind)) throw new Error(`cannot lose answers here: ${cannot.get(fault.kind)}`);
+      const loss = createAnswerLoss(fault, lossRandom, (delay, action) => void sleep(delay).then(action));
+      parts.clientPorts.losses.add(loss);
+      return activeFault(loss.evidence, async () => {
+        parts.clientPorts.losses.delete(loss);
+        return loss.end();
+      });
+    },
     async control({ node: id, command: payload, undo }) {
       const node = nodeOf(id);
       const incarnation = node.incarnation();

@@ -61,7 +61,9 @@ async function failureOf(fault: ActiveFault | undefined): Promise<string | undef
 const roles = { idle: 'node', writer: 'node' };
 
 /** The type requires a trial for each new kind of fault. */
-type Trials = { [Kind in Exclude<FaultKind, 'control' | keyof typeof impossible>]: Omit<FaultOf<Kind>, 'kind'> };
+type Trials = {
+  [Kind in Exclude<FaultKind, 'control' | 'lost-answers' | keyof typeof impossible>]: Omit<FaultOf<Kind>, 'kind'>;
+};
 
 /** Faults that restart the node come last, because a failed restart would spoil the later trials. */
 function faultsOn(image: string): Trials {

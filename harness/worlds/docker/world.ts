@@ -11,6 +11,7 @@ import { Agent } from 'node:http';
 import { closedAddress } from '../../core/model/stack/closed-address.ts';
 import { withPlainStatus } from '../../core/model/stack/plain-status.ts';
 import type { RunningStack } from '../../core/model/target.ts';
+import { isSystem } from '../../core/model/target-kinds.ts';
 import { assembledNote, type Evidence, type NodeId } from '../../core/model/types.ts';
 import type { World, WorldOptions } from '../../core/model/world.ts';
 import { defined } from '../../core/util/defined.ts';
@@ -18,6 +19,7 @@ import { HarnessError } from '../../core/util/errors.ts';
 import { createRandom } from '../../core/util/random.ts';
 import type { AgentLink } from './agent-link.ts';
 import { createCallRecording } from './calls.ts';
+import { type ClientPorts, createClientPorts } from './clients/client-ports.ts';
 import { createCluster, watchLinks } from './cluster.ts';
 import {
   connectEngine,
@@ -31,6 +33,7 @@ import {
 import { owner } from './engine/owner.ts';
 import { removeAll } from './engine/sweep.ts';
 import { ports } from './entry/settings.ts';
+import { needsRelays } from './faults/capabilities.ts';
 import type { ClusterParts } from './faults/injector.ts';
 import { createMalfunctions } from './faults/malfunctions.ts';
 import { prepare } from './images/preparation.ts';
@@ -103,6 +106,8 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
   };
   const outside = target.system?.stubs && createOutside({ ...options, ...parts });
 
+  const clientPorts = createClientPorts(run, needsRelays(options));
+  const shared = { run, engine, labels, outside, http, clientPorts, disks };
   let agent: AgentLink | undefined;
   let containers: readonly ContainerNode[] = [];
   const close = async (): Promise<void> => {
@@ -112,6 +117,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     const stop = createPhases();
     const warning = setTimeout(() => progress?.(stuckRemoval.text), stuckRemoval.afterMs).unref();
     try {
+      await clientPorts.releaseClients();
       await logs.saveTrace(containers);
       stop.end('trace');
       if (keep) {
@@ -119,6 +125,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
         await agent?.release();
       } else await agent?.finish();
     } finally {
+      clientPorts.close();
       if (!keep) await removeAll(engine, run);
       clearTimeout(warning);
       logs.close();
@@ -130,31 +137,26 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
   try {
     const started = await startUp({
       ...options,
-      engine,
+      ...shared,
       apiVersion,
-      run,
-      labels,
       prepared,
       phases,
-      http,
-      disks,
       entry,
       progress,
       logOf,
       listener: logs.listener,
       isOver: clock.isOver,
       onNetwork: calls?.start,
-      outside,
       onAgent(link) {
         agent = link;
       },
     });
     const { nodes } = started;
     containers = [...nodes, ...started.helpers];
-    const connect = connectionsTo(options, started, clock, http, { run, engine, labels, outside });
+    const connect = connectionsTo(options, started, clock, http, shared);
     const connection: World['connection'] = (process, node) =>
       logs.traced({ ...connect(process, node), ...defined({ stubs: outside?.stubs }) });
-    const setUp = (): Promise<void> => prepareTarget(options, connection);
+    const setUp = (): Promise<void> => prepareTarget(options, connection, clientPorts);
     const tracedStore = options.tracesStore ? createTracedStore(options, started, clock, setUp) : undefined;
     if (tracedStore === undefined) await setUp();
     phases.end('setup');
@@ -171,8 +173,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
       variant,
       roles,
       recorder,
-      http,
-      disks,
+      ...shared,
       now: clock.now,
       acted: clock.act,
       closed: clock.isOver,
@@ -233,11 +234,16 @@ function recordStart({ recorder }: WorldOptions, { nodes, proof }: Started): voi
   }
 }
 
-async function prepareTarget({ target, roles, recorder }: WorldOptions, connect: World['connection']): Promise<void> {
+async function prepareTarget(
+  { target, roles, recorder }: WorldOptions,
+  connect: World['connection'],
+  { asClient }: ClientPorts,
+): Promise<void> {
   const clientNode = Object.keys(roles).find(
     (id) => target.clientRole === undefined || roles[id] === target.clientRole,
   );
-  if (clientNode !== undefined) await target.prepare?.(connect(0, clientNode), recorder.header.workload);
+  if (clientNode === undefined || target.prepare === undefined) return;
+  await asClient('anywhere', () => target.prepare?.(connect(0, clientNode), recorder.header.workload));
 }
 
 /** How clients reach nodes and helpers: through their published ports on loopback. */
@@ -246,7 +252,13 @@ function connectionsTo(
   { nodes, helpers, agent }: Started,
   { now, at, act, isOver }: RunClock,
   http: Agent,
-  { run, engine, labels, outside }: Pick<Stack, 'engine' | 'labels' | 'outside'> & { readonly run: string },
+  {
+    run,
+    engine,
+    labels,
+    outside,
+    clientPorts,
+  }: Pick<Stack, 'engine' | 'labels' | 'outside'> & { readonly run: string; readonly clientPorts: ClientPorts },
 ): World['connection'] {
   const random = createRandom(seed);
   const ids = Object.keys(roles);
@@ -262,6 +274,11 @@ function connectionsTo(
     containers: new Map([...reachable].map(([id, { setting }]) => [id, setting])),
     learnSecret: (value) => secrets?.learn(value),
     isIsolated: isIsolated(target),
+    ...(isSystem(target) && { asClient: clientPorts.asClient }),
+    addressForProgram: clientPorts.addressForProgram,
+    isDown: (name) => !containersNamed(name).some((container) => container.running()),
+    startsOf: (id) => reachable.get(id)?.incarnation() ?? 0,
+    atEnd: clientPorts.atEnd,
     redirectDocker: (options) =>
       createRedirect([...reachable.values()], { ...options, engine, labels, outside, name: `pitchpole-${run}` }),
     own(name) {
@@ -280,7 +297,8 @@ function connectionsTo(
     async exec(name, command, timeoutMs) {
       const container = containersNamed(name).find((one) => one.running());
       if (container === undefined) throw new Error('it is down');
-      return execIn(container, { command }, timeoutMs);
+      // The engine may listen on a TCP port.
+      return clientPorts.asClient('anywhere', () => execIn(container, { command }, timeoutMs));
     },
   };
   return (process, node) => ({
@@ -298,15 +316,14 @@ function connectionsTo(
         act();
       };
       const port = reachable.get(to)?.port(ports.clients);
-      // The old port of a stopped node may now belong to another node, so do not try it.
       if (port === undefined) setImmediate(finish, { kind: 'refused', reason: `${to} is down` });
       else ask({ agent: http, port, method: 'POST', path: '/request', body, timeoutMs: timeout / 1e6 }, finish);
     },
     address(to, port) {
       const named = containersNamed(to);
       const running = named.filter((container) => container.running());
-      const chosen = running[process % running.length];
-      const published = chosen?.port(port ?? chosen.setting.ports[0] ?? 0);
+      const chosen = running[process % running.length] ?? named[0];
+      const published = chosen?.hostPorts.get(port ?? chosen.setting.ports[0] ?? 0);
       return published === undefined ? closedAddress : `127.0.0.1:${published}`;
     },
   });

@@ -46,13 +46,15 @@ export function clientProgram(
   return (connection, variant) => {
     const client = ++clients;
     const child = processes.acquire();
-    let sentAddresses = '';
+    let sentState = '';
     let closed = false;
-    /** Sends `open` before the first operation, and again if a node has restarted at another address. */
+    /** Sends `open` before the first operation, and again if a node has stopped, started or moved. */
     const sendOpen = (): void => {
       const addresses = addressesOf(connection, options.address, port);
-      if (JSON.stringify(addresses) === sentAddresses) return;
-      sentAddresses = JSON.stringify(addresses);
+      const { nodes, stack } = connection;
+      const state = JSON.stringify([addresses, nodes.map((node) => [stack?.isDown?.(node), stack?.startsOf?.(node)])]);
+      if (state === sentState) return;
+      sentState = state;
       child.send({ type: 'open', client, node: connection.node, addresses, variant });
     };
     return {
@@ -90,12 +92,14 @@ export function clientProgram(
   };
 }
 
-const addressesOf = (
-  { nodes, address }: Connection,
+function addressesOf(
+  { nodes, address, stack }: Connection,
   given: ClientProgramOptions['address'],
   port: number | undefined,
-): Readonly<Record<NodeId, string>> =>
-  Object.fromEntries(nodes.map((node) => [node, given === undefined ? address(node, port) : given(node)]));
+): Readonly<Record<NodeId, string>> {
+  const ofContainer = (node: NodeId): string => stack?.addressForProgram?.(address(node, port)) ?? address(node, port);
+  return Object.fromEntries(nodes.map((node) => [node, (given ?? ofContainer)(node)]));
+}
 
 /** The timeout for a process's first response. A JVM on a busy host takes seconds to start. */
 const startTimeoutMs = 30_000;

@@ -197,6 +197,7 @@ export const unsupportedCapabilities: ReadonlyMap<Capability, string> = new Map<
   ['upgrade', 'a program has no container image to replace'],
   ['redelivery', 'the simulator has it only for mechanisms; use `duplicate` instead'],
   ['segment-reset', 'processes communicate over standard input and output, not over TCP'],
+  ['lost-answers', 'processes communicate over standard input and output, not over TCP'],
   ['stall', 'processes communicate over standard input and output, not over TCP'],
   ['control', 'the Maelstrom protocol has no operator commands'],
   ['membership', 'the Maelstrom protocol fixes the membership at startup'],

@@ -15,6 +15,7 @@ describe('the cluster', () => {
     expect([...cluster.cannot.keys()].sort()).toEqual([
       'cpu',
       'files',
+      'lost-answers',
       'membership',
       'memory',
       'segment-reset',

@@ -139,5 +139,6 @@ export const unsupportedFaults: ReadonlyMap<Capability, string> = new Map([
   ['files', 'simulated nodes have no file descriptors'],
   ['upgrade', 'simulated nodes do not run from an image'],
   ['segment-reset', 'only for unmodified programs; the messages of mechanisms do not travel over TCP'],
+  ['lost-answers', 'only for unmodified programs; the messages of mechanisms do not travel over TCP'],
   ['stall', 'the messages of simulated mechanisms do not travel over TCP; use `redeliver` instead'],
 ]);

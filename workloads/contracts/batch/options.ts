@@ -1,7 +1,7 @@
 /** What a user says about a batcher. */
 import { z } from 'zod';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
-import type { ContractCall } from '../parts/client.ts';
+import type { ContractCall, WithSession } from '../parts/client.ts';
 import { dependency } from '../parts/dependency.ts';
 import { count, duration, flag, oneOf, type Stated } from '../parts/promises.ts';
 
@@ -10,7 +10,7 @@ export interface BatchOptions extends Stated<typeof fields> {
   readonly client: BatchClient | HttpClient;
 }
 
-interface BatchClient {
+interface BatchClient extends WithSession {
   /** Submits one item that contains the text `key`. Return false for an answer that is no acknowledgement, such as a fallback. With `'delivered'`, one key is submitted repeatedly. */
   submit(call: ContractCall): Promise<unknown>;
   /** Sends all acknowledged items now, and returns when the sink has answered their batches. Leave it out if your flush does not wait, or sends only one batch. */

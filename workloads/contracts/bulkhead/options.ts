@@ -1,7 +1,7 @@
 /** What a user says about a bulkhead. */
 import { z } from 'zod';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
-import type { ContractCall } from '../parts/client.ts';
+import type { ContractCall, WithSession } from '../parts/client.ts';
 import { dependency } from '../parts/dependency.ts';
 import { duration, flag, type Stated } from '../parts/promises.ts';
 
@@ -10,7 +10,7 @@ export interface BulkheadOptions extends Stated<typeof fields> {
   readonly client: BulkheadClient | Pick<HttpClient, 'actions'>;
 }
 
-interface BulkheadClient {
+interface BulkheadClient extends WithSession {
   /** Makes the service send one request to the dependency, and waits for the result. `key` is new each time. */
   call(call: ContractCall): Promise<unknown>;
   /** The same, but the service cancels the call after `input` milliseconds, as with an abort signal or a context. */

@@ -1,7 +1,7 @@
 /** What a user says about a cache. */
 import { z } from 'zod';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
-import type { ContractCall } from '../parts/client.ts';
+import type { ContractCall, WithSession } from '../parts/client.ts';
 import { dependency } from '../parts/dependency.ts';
 import { count, duration, durationOrZero, flag, type Stated } from '../parts/promises.ts';
 
@@ -10,7 +10,7 @@ export interface CacheOptions extends Stated<typeof fields> {
   readonly client: CacheClient | HttpClient;
 }
 
-interface CacheClient {
+interface CacheClient extends WithSession {
   /** Reads `key`, which may never have been written. Returns the value, or any JSON that contains it. */
   read(call: ContractCall): Promise<unknown>;
   /** The same, but the service cancels the read after `input` milliseconds. That may also fail the reads that share its load, and drop the value. */

@@ -1,7 +1,7 @@
 /** What a user says about a circuit breaker. */
 import { z } from 'zod';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
-import type { ContractCall } from '../parts/client.ts';
+import type { ContractCall, WithSession } from '../parts/client.ts';
 import { dependency } from '../parts/dependency.ts';
 import { failureKinds } from '../parts/guarded/scenario.ts';
 import { count, duration, flag, type Stated } from '../parts/promises.ts';
@@ -11,7 +11,7 @@ export interface CircuitBreakerOptions extends Stated<typeof fields> {
   readonly client: CircuitBreakerClient | Pick<HttpClient, 'actions'>;
 }
 
-interface CircuitBreakerClient {
+interface CircuitBreakerClient extends WithSession {
   /** Makes the service send one request to the dependency, and waits for the result. `key` is new each time. */
   call(call: ContractCall): Promise<unknown>;
   /** The same, but the service cancels the call after `input` milliseconds, as with an abort signal or a context. */

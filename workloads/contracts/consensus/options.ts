@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
-import type { ContractCall, WithHooks } from '../parts/client.ts';
+import type { ContractCall, WithHooks, WithSession } from '../parts/client.ts';
 import { minorityPromises, type WithReplicas } from '../parts/minority.ts';
 import { diskPromises, duration, flag, type Stated, survives, type WithDisk } from '../parts/promises.ts';
 import type { VersionedValue } from '../parts/rows/versions.ts';
@@ -13,7 +13,7 @@ export interface ConsensusOptions extends WithHooks<ConsensusHooks>, WithDisk, W
   readonly client: ConsensusClient | HttpClient;
 }
 
-interface ConsensusClient {
+interface ConsensusClient extends WithSession {
   /** Returns the number under `key`, or null if there is none. With `{ value, version }`, such as a revision, all nodes must agree on the version too. */
   read(call: ContractCall): Promise<VersionedValue>;
   /** Stores `input` under `key`. */

@@ -1,7 +1,7 @@
 /** What a user says about producers, a broker and consumers. */
 import { z } from 'zod';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
-import type { ContractCall, WithHooks } from '../parts/client.ts';
+import type { ContractCall, WithHooks, WithSession } from '../parts/client.ts';
 import { dependency } from '../parts/dependency.ts';
 import { delivery } from '../parts/pipeline.ts';
 import { diskPromises, duration, flag, nodeNames, type Stated, survives, type WithDisk } from '../parts/promises.ts';
@@ -11,7 +11,7 @@ export interface EventsOptions extends WithHooks<EventsHooks>, WithDisk, Stated<
   readonly client: EventsClient | HttpClient;
 }
 
-interface EventsClient {
+interface EventsClient extends WithSession {
   /** Publishes an event about `key`. `input` is its ID, such as `event0001`. Late in a long run, it has nine digits. `text` is the ID with up to 40 KB of padding. */
   publish(call: ContractCall<string> & { readonly text: string }): Promise<unknown>;
   /** For a queue without `consumers`: removes the next event and returns its ID or text, or null if there is none. Only `crash-states` tests such a queue. */

@@ -1,7 +1,7 @@
 /** What a user says about a fan-out. */
 import { z } from 'zod';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
-import type { ContractCall } from '../parts/client.ts';
+import type { ContractCall, WithSession } from '../parts/client.ts';
 import { dependency } from '../parts/dependency.ts';
 import { count, duration, flag, oneOf, type Stated } from '../parts/promises.ts';
 
@@ -10,7 +10,7 @@ export interface FanOutOptions extends Stated<typeof fields> {
   readonly client: FanOutClient | HttpClient;
 }
 
-interface FanOutClient {
+interface FanOutClient extends WithSession {
   /** Sends a query, for `key` if it takes a parameter. `result` is what the workers contributed, such as a total or a list, without times or request IDs. `complete` is false if the answer says that something is missing. */
   query(call: ContractCall): Promise<{ readonly result: unknown; readonly complete: boolean }>;
 }

@@ -1,7 +1,7 @@
 /** What a user says about a table with a secondary index. */
 import { z } from 'zod';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
-import type { ContractCall, WithHooks } from '../parts/client.ts';
+import type { ContractCall, WithHooks, WithSession } from '../parts/client.ts';
 import { diskPromises, durationOrNone, flag, type Stated, survives, type WithDisk } from '../parts/promises.ts';
 
 /** The promises, operations and hooks of `index`. */
@@ -13,7 +13,7 @@ export type Range = { readonly from: number; readonly to: number };
 
 export type IndexedRow = { readonly key: string; readonly value: number };
 
-interface IndexClient {
+interface IndexClient extends WithSession {
   /** Inserts or updates the row `key`, with the number `input` in the indexed field. Several rows may have the same number. A key-value store should store `text` instead, which stands for the number and has up to 40 KB. */
   write(call: ContractCall<number> & { readonly text: string }): Promise<unknown>;
   /** Deletes the row `key`. */

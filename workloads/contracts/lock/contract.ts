@@ -45,16 +45,17 @@ export const definition: ContractDefinition<Promises> = {
   module: { decisions: ['renew', 'write'] },
   promises,
   operations: {
-    acquire: { returns: answer },
+    acquire: { returns: answer, holding: 'takes' },
     acquireAndCancel: {
       isOptional: true,
       returns: answer,
+      holding: 'takes',
       cancelAfterMs: (input) => (input as Cancellation).cancelAfterMs,
     },
-    release: {},
-    renew: { isOptional: true },
-    isHeld: { isOptional: true, isRead: true, returns: z.boolean().describe('true or false') },
-    write: { isOptional: true },
+    release: { holding: 'ends' },
+    renew: { isOptional: true, holding: 'needs' },
+    isHeld: { isOptional: true, holding: 'needs', isRead: true, returns: z.boolean().describe('true or false') },
+    write: { isOptional: true, holding: 'needs' },
   },
   timeout: ({ breaksDeadlockWithin = 0, minWait = 0, maxWait = minWait }) =>
     seconds(5) + breaksDeadlockWithin + maxWait,

@@ -1,7 +1,7 @@
 /** What a user says about a lock. */
 import { z } from 'zod';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
-import type { ContractCall } from '../parts/client.ts';
+import type { ContractCall, WithSession } from '../parts/client.ts';
 import { duration, flag, type Stated, survives } from '../parts/promises.ts';
 
 /** The promises and operations of `lock`. */
@@ -15,7 +15,7 @@ export type Grant = { readonly token?: number; readonly id?: string };
 /** The name of a client, and what `acquire` has returned to it. */
 export type Holder = Grant & { readonly owner: string };
 
-interface LockClient {
+interface LockClient extends WithSession {
   /** Asks for the lock `key` for `input.owner`, and may wait. Return true, `{ token }` or `{ id }` for a grant, and false if it is taken. HTTP 409 and 423 also mean that. Do not pass on other fields of an answer, whose meaning would be guessed. */
   acquire(call: ContractCall<Holder>): Promise<boolean | Grant>;
   /** The same, but the service cancels the request after `input.cancelAfterMs` milliseconds. Return false if that ends the wait: after an error, the lock may have been taken. */

@@ -1,7 +1,7 @@
 /** What a user says about an append-only log. */
 import { z } from 'zod';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
-import type { ContractCall, WithHooks } from '../parts/client.ts';
+import type { ContractCall, WithHooks, WithSession } from '../parts/client.ts';
 import { minorityPromises, type WithReplicas } from '../parts/minority.ts';
 import { count, diskPromises, flag, oneOf, type Stated, survives, type WithDisk } from '../parts/promises.ts';
 
@@ -10,7 +10,7 @@ export interface LogOptions extends WithHooks<LogHooks>, WithDisk, WithReplicas,
   readonly client: LogClient | HttpClient;
 }
 
-interface LogClient {
+interface LogClient extends WithSession {
   /** Appends the text `input`, and returns its offset. */
   append(call: ContractCall<string>): Promise<number>;
   /** Returns one page of records, from the offset `input` inclusive. If that record has been removed, it may return `'expired'` or get HTTP 410. */

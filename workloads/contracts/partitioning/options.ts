@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
-import type { ContractCall, WithHooks } from '../parts/client.ts';
+import type { ContractCall, WithHooks, WithSession } from '../parts/client.ts';
 import {
   count,
   diskPromises,
@@ -19,7 +19,7 @@ export interface PartitioningOptions extends WithHooks<PartitioningHooks>, WithD
   readonly client: PartitioningClient | HttpClient;
 }
 
-interface PartitioningClient {
+interface PartitioningClient extends WithSession {
   /** Returns the number under `key`, or null if there is none. A key is eight letters from a to z. Some are random, and others share a prefix and count up. */
   read(call: ContractCall): Promise<number | null | undefined>;
   /** Stores `input` under `key`. */

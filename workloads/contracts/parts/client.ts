@@ -1,6 +1,7 @@
 /** Calls the user's operations and hooks, and checks the shape of what they return. */
 
 import { formatCount, formatDuration } from '../../../harness/core/measure/format.ts';
+import { followingDiscovery } from '../../../harness/core/model/stack/discovery.ts';
 import { stubNotes } from '../../../harness/core/model/stack/stub.ts';
 import type { ClientFactory, Connection } from '../../../harness/core/model/target.ts';
 import type { Completion, Invocation, Json, Nanos, NodeId } from '../../../harness/core/model/types.ts';
@@ -14,14 +15,25 @@ import { preview } from '../../../harness/service/mistakes.ts';
 import { describeThrown, isProgrammingError } from '../../../harness/service/thrown.ts';
 import { declined, withoutAnswerNotes } from './completions.ts';
 import type { Call, FunctionRule, Plan } from './definition.ts';
+import type { InSession } from './sessions/sessions.ts';
 
 /** The argument of a contract's operation or hook: what to do, and the functions that send requests to `node`. */
-export interface ContractCall<Input = null> extends ServiceContext {
+export interface ContractCall<Input = null, Session = unknown> extends ServiceContext {
   /** The node to ask. For a driver of your own, `address(node)` is its `host:port`. */
   readonly node: NodeId;
   /** The key, lock or user that the call is about. Empty if there is none. */
   readonly key: string;
   readonly input: Input;
+  /** What the client's `open` has returned for `node`. Hooks have none. To type it, write `call: ContractCall<number, MongoClient>`. */
+  readonly session: Session;
+}
+
+/** What the `client` of any contract may have besides its operations. */
+export interface WithSession {
+  /** Connects to `node`. Operations get the result as `session`, one at a time, until one of them throws or times out. */
+  open?(call: ContractCall): unknown;
+  /** Closes `session`. */
+  close?(call: ContractCall): unknown;
 }
 
 /** The options of a contract that has hooks. */
@@ -47,6 +59,7 @@ const patientFactor = 10;
 /** Returns a function that creates the client of a scenario. */
 export function clientsOf(
   functions: ReadonlyMap<string, UserFunction>,
+  inSession: InSession | undefined,
   settings: Settings,
   hookTimeout: Nanos,
   simulatedWait: Nanos,
@@ -61,12 +74,21 @@ export function clientsOf(
       const usualMs = settings.timeoutMs * (invocation.isPatient ? patientFactor : 1);
       const timeoutMs = user.isHook ? Math.ceil(hookTimeout / 1e6) : usualMs + extraMs;
       const limit = user.isHook ? hookTimeout : requestsPerCall * timeoutMs * 1e6;
-      const tooLate = new Promise<Completion>((resolve) =>
-        connection.after(limit, () => resolve(undecided(user, `no answer within ${formatDuration(limit)}`))),
-      );
-      return Promise.race([perform(connection, user, invocation, { ...settings, timeoutMs }, shaped), tooLate]);
+      const performWith = (opened: unknown): Promise<Completion> => {
+        const tooLate = new Promise<Completion>((resolve) =>
+          connection.after(limit, () => resolve(undecided(user, `no answer within ${formatDuration(limit)}`))),
+        );
+        return Promise.race([
+          perform(connection, user, invocation, { ...settings, timeoutMs }, shaped, opened),
+          tooLate,
+        ]);
+      };
+      if (inSession === undefined || user.isHook) return performWith(undefined);
+      const use = { connection, invocation, rule: user, settings, openWithin: limit };
+      return inSession(use, performWith);
     };
-  return (adapt = (call) => call) =>
+  const factoryFor =
+    (adapt: Plan['adapt'] = (call) => call): ClientFactory =>
     (connection) => {
       const call = adapt(callOver(connection), connection);
       const recorded = (completion: Completion): Completion =>
@@ -76,6 +98,7 @@ export function clientsOf(
         close() {},
       };
     };
+  return inSession === undefined ? factoryFor : (adapt) => followingDiscovery(factoryFor(adapt), 'own-containers');
 }
 
 const undecided = ({ isRead }: FunctionRule, error: string): Completion => ({ type: isRead ? 'fail' : 'info', error });
@@ -86,6 +109,7 @@ async function perform(
   { action, key = '', input, node = connection.node }: Invocation,
   settings: Settings,
   shaped: ShapeCheck,
+  opened: unknown,
 ): Promise<Completion> {
   try {
     return await overHttp(
@@ -93,11 +117,14 @@ async function perform(
       node,
       { ...settings, isRead: user.isRead === true, notesStatus: true },
       async (requests, session) => {
+        // Nothing shows what the operation sends through a connection. A token or an ID can send nothing.
+        if (typeof opened === 'object' || typeof opened === 'function') session.bypass();
         const value = await user.perform({
           ...contextOf(connection, requests, session),
           node,
           key,
           input,
+          session: opened,
           ...user.extras?.(input),
         });
         if (user.returns !== undefined) return shaped(action, user, value);

@@ -16,6 +16,7 @@ import type { ContractDefinition, FunctionRule, Given, PatternDefinition, Plan }
 import { functionNameOf } from './definition.ts';
 import { moduleNeedsOf, optionsOfModule } from './modules/functions.ts';
 import { duration, hashesOf, readPromises } from './promises.ts';
+import { type InSession, sessionFunctions, sessionsOf } from './sessions/sessions.ts';
 
 /** The options of a contract that a `module` can implement. Such a service has no `client`. */
 export type WithOptionalClient<Options extends { readonly client: object }> = Omit<Options, 'client'> &
@@ -54,7 +55,7 @@ export function contractOf<Promises extends Readonly<Record<string, unknown>>>(
         );
       }
       const source = moduleExports === undefined ? options : optionsOfModule(definition, moduleExports);
-      const { functions, httpOptions } = written ?? clientOf(owner, definition, source);
+      const { functions, inSession, httpOptions } = written ?? clientOf(owner, definition, source);
       const http: HttpOptions = { timeoutMs: definition.timeout(promises) / 1e6, ...service.http, ...httpOptions };
       const settings = sessionOptions('`http`', http);
       const has = (name: string): boolean => functions.has(name);
@@ -62,7 +63,7 @@ export function contractOf<Promises extends Readonly<Record<string, unknown>>>(
       definition.validate?.(given);
       const hasOwnTimeout = (httpOptions.timeoutMs ?? service.http?.timeoutMs) !== undefined;
       const simulatedWait = hasOwnTimeout ? 0 : (definition.simulatedWait?.(service) ?? 0);
-      return testsOf(definition, given, clientsOf(functions, settings, hookTimeout, simulatedWait));
+      return testsOf(definition, given, clientsOf(functions, inSession, settings, hookTimeout, simulatedWait));
     },
   };
 }
@@ -71,13 +72,17 @@ function clientOf<Promises>(
   owner: string,
   { operations, hooks }: ContractDefinition<Promises>,
   options: Functions,
-): { readonly functions: ReadonlyMap<string, UserFunction>; readonly httpOptions: HttpOptions } {
+): {
+  readonly functions: ReadonlyMap<string, UserFunction>;
+  readonly inSession: InSession | undefined;
+  readonly httpOptions: HttpOptions;
+} {
   const client = (options.client as Partial<HttpClient> | undefined)?.given ?? { actions: options.client, options: {} };
   const functions = new Map([
     ...functionsOf(owner, 'client', client.actions ?? {}, operations),
     ...functionsOf(owner, 'hooks', options.hooks ?? {}, hooks ?? {}),
   ]);
-  return { functions, httpOptions: client.options };
+  return { functions, inSession: sessionsOf(owner, client.actions ?? {}), httpOptions: client.options };
 }
 
 function functionsOf(
@@ -87,11 +92,17 @@ function functionsOf(
   rules: Readonly<Record<string, FunctionRule>>,
 ): (readonly [string, UserFunction])[] {
   const names = Object.keys(rules);
+  if (typeof given === 'function' && 'programOptions' in given) {
+    throw mistake(
+      `${owner} takes no \`clientProgram\`.`,
+      'Give the program a workload in place of the contract, as in `clients: { register: clientProgram(…) }`, and add `survives` to the service for the same search. Or use a Node.js driver, with `open` and `close` in `client`.',
+    );
+  }
   if (typeof given === 'function') {
     throw mistake(`${owner} needs an object as \`${field}\`.`, `Write \`${field}: { ${names.join(', ')} }\`.`);
   }
-  refuseUnknownKeys(`\`${field}\` of ${owner}`, given, names);
   const isHook = field === 'hooks';
+  refuseUnknownKeys(`\`${field}\` of ${owner}`, given, isHook ? names : [...names, ...sessionFunctions]);
   return Object.entries(rules).flatMap(([name, rule]) => {
     const perform: unknown = Reflect.get(given, name);
     if (typeof perform === 'function') return [[name, { ...rule, isHook, perform: perform.bind(given) }] as const];

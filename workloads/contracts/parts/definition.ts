@@ -75,6 +75,8 @@ export interface FunctionRule {
   extras?(input: Json): object;
   /** The service cancels it after this many milliseconds. */
   cancelAfterMs?(input: Json): number;
+  /** What it does to the hold of `input.owner` on `key`. An owner keeps its session while it holds anything. */
+  readonly holding?: 'takes' | 'needs' | 'ends';
   /** It changes nothing, so any error is a `fail`. */
   readonly isRead?: true;
   /** Hooks always are. */

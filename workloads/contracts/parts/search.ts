@@ -31,7 +31,12 @@ export const generatedPattern = <Promises>(
   scenarios: [
     {
       ...scenario,
-      plan: (given) => ({ ...scenario.plan(given), duration: defaultDuration, isOpenEnded: true, hasEpisodes: true }),
+      plan(given) {
+        const plan = scenario.plan(given);
+        // Every search loses answers.
+        const nemeses = [...new Set([...(plan.nemeses ?? []), 'reset'])];
+        return { ...plan, nemeses, duration: defaultDuration, isOpenEnded: true, hasEpisodes: true };
+      },
     },
   ],
 });

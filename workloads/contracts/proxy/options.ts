@@ -1,7 +1,7 @@
 /** What a user says about a load balancer. */
 import { z } from 'zod';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
-import type { ContractCall } from '../parts/client.ts';
+import type { ContractCall, WithSession } from '../parts/client.ts';
 import { dependency } from '../parts/dependency.ts';
 import { count, duration, flag, type Stated } from '../parts/promises.ts';
 
@@ -10,7 +10,7 @@ export interface ProxyOptions extends Stated<typeof fields> {
   readonly client: ProxyClient | Pick<HttpClient, 'actions'>;
 }
 
-interface ProxyClient {
+interface ProxyClient extends WithSession {
   /** Sends one request through the proxy, with `key` in its path, query or body. */
   call(call: ContractCall): Promise<unknown>;
 }

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
-import type { ContractCall, WithHooks } from '../parts/client.ts';
+import type { ContractCall, WithHooks, WithSession } from '../parts/client.ts';
 import type { Given } from '../parts/definition.ts';
 import { minorityPromises, type WithReplicas } from '../parts/minority.ts';
 import {
@@ -26,7 +26,7 @@ export interface QuorumOptions extends WithHooks<QuorumHooks>, WithDisk, WithRep
 
 type Value = Promise<VersionedValue>;
 
-interface QuorumClient {
+interface QuorumClient extends WithSession {
   /** Stores the number `input` under `key`, with `node` as the coordinator. */
   write(call: ContractCall<number>): Promise<unknown>;
   /** Returns the number under `key`, or null. Of several siblings, return the largest. With `{ value, version }`, all nodes must agree on the version too. */

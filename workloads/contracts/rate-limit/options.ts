@@ -1,7 +1,7 @@
 /** What a user says about a rate limiter. */
 import { z } from 'zod';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
-import type { ContractCall } from '../parts/client.ts';
+import type { ContractCall, WithSession } from '../parts/client.ts';
 import { count, duration, flag, oneOf, type Stated } from '../parts/promises.ts';
 
 /** The promises and the operations of `rateLimit`. */
@@ -9,7 +9,7 @@ export interface RateLimitOptions extends Stated<typeof fields> {
   readonly client: RateLimitClient | HttpClient;
 }
 
-interface RateLimitClient {
+interface RateLimitClient extends WithSession {
   /** Sends one request as the user `key`. It was rejected if it gets HTTP 429 or returns false. */
   request(call: ContractCall): Promise<unknown>;
   /** The same with a cost: it counts as `input` requests. A cost may exceed the limit. */

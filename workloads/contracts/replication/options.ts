@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
-import type { ContractCall, WithHooks } from '../parts/client.ts';
+import type { ContractCall, WithHooks, WithSession } from '../parts/client.ts';
 import type { Given } from '../parts/definition.ts';
 import { diskPromises, duration, durationOrNone, flag, type Stated, type WithDisk } from '../parts/promises.ts';
 import type { VersionedValue } from '../parts/rows/versions.ts';
@@ -13,7 +13,7 @@ export interface ReplicationOptions extends WithHooks<ReplicationHooks>, WithDis
   readonly client: ReplicationClient | HttpClient;
 }
 
-interface ReplicationClient {
+interface ReplicationClient extends WithSession {
   /** Returns the number under `key` at `node`, or null if there is none. With `{ value, version }`, all members must agree on the version too. */
   read(call: ContractCall): Promise<VersionedValue>;
   /** Stores `input` under `key` at `node`. Throw if too few replicas confirm it, because its outcome is then unknown. */

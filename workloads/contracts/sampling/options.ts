@@ -1,7 +1,7 @@
 /** What a user says about a sampler. */
 import { z } from 'zod';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
-import type { ContractCall } from '../parts/client.ts';
+import type { ContractCall, WithSession } from '../parts/client.ts';
 import { duration, flag, type Stated } from '../parts/promises.ts';
 
 /** The promises and operations of `sampling`. Give either `share` or `size`. */
@@ -9,7 +9,7 @@ export interface SamplingOptions extends Stated<typeof fields> {
   readonly client: SamplingClient | HttpClient;
 }
 
-interface SamplingClient {
+interface SamplingClient extends WithSession {
   /** Sends one event. `id` counts up, and `traceId` has 32 random hexadecimal digits. It must also succeed for an error. With `followsParent`, some events have the decision of their caller as `parentSampled`. */
   emit(
     call: ContractCall<{ id: number; traceId: string; isError: boolean; parentSampled?: boolean }>,

@@ -1,7 +1,7 @@
 /** What a user says about a service that mirrors its traffic. */
 import { z } from 'zod';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
-import type { ContractCall, WithHooks } from '../parts/client.ts';
+import type { ContractCall, WithHooks, WithSession } from '../parts/client.ts';
 import { dependency } from '../parts/dependency.ts';
 import { count, duration, flag, type Stated } from '../parts/promises.ts';
 
@@ -10,7 +10,7 @@ export interface ShadowOptions extends WithHooks<ShadowHooks>, Stated<typeof fie
   readonly client: ShadowClient | Pick<HttpClient, 'actions'>;
 }
 
-interface ShadowClient {
+interface ShadowClient extends WithSession {
   /** Sends one request with `key` in its path, query or body, and returns the body of the answer. */
   call(call: ContractCall): Promise<unknown>;
 }

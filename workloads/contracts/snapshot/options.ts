@@ -1,7 +1,7 @@
 /** What a user says about a service that saves its state in snapshots. */
 import { z } from 'zod';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
-import type { ContractCall, WithHooks } from '../parts/client.ts';
+import type { ContractCall, WithHooks, WithSession } from '../parts/client.ts';
 import { diskPromises, duration, flag, oneOf, type Stated, survives, type WithDisk } from '../parts/promises.ts';
 
 /** The promises, operations and hooks of `snapshot`. */
@@ -11,7 +11,7 @@ export interface SnapshotOptions extends WithHooks<SnapshotHooks>, WithDisk, Sta
 
 export type Transfer = { readonly from: string; readonly to: string; readonly amount: number };
 
-interface SnapshotClient {
+interface SnapshotClient extends WithSession {
   /** Moves `input.amount` from the account `input.from` to `input.to`. The accounts are `a0` to `a39`. Allow negative balances, or open each with 10,000. */
   transfer(call: ContractCall<Transfer>): Promise<unknown>;
   /** Returns the current balances by account, all from one consistent state. An account that is left out has 0. */

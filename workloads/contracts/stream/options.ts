@@ -1,7 +1,7 @@
 /** What a user says about a stream processor. */
 import { z } from 'zod';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
-import type { ContractCall, WithHooks } from '../parts/client.ts';
+import type { ContractCall, WithHooks, WithSession } from '../parts/client.ts';
 import { delivery } from '../parts/pipeline.ts';
 import {
   diskPromises,
@@ -19,7 +19,7 @@ export interface StreamOptions extends WithHooks<StreamHooks>, WithDisk, Stated<
   readonly client: StreamClient | HttpClient;
 }
 
-interface StreamClient {
+interface StreamClient extends WithSession {
   /** Adds an event of `key` to the source. `time` is in milliseconds since the Unix epoch. Events with the `amount` 0 advance the watermark. */
   emit(call: ContractCall<{ time: number; amount: number }>): Promise<unknown>;
   /** Returns the latest sum of each window, with `start` in milliseconds. Leave `key` out if a sum covers all keys. Rows for the same window are added up. */

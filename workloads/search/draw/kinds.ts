@@ -174,6 +174,26 @@ const damagedReplicas: RoundKind = {
   ],
 };
 
+/** A driver may send its request again, also to the next leader, which must know that it has been applied. */
+const lostAnswers: RoundKind = {
+  name: 'lost answers',
+  weight: 1,
+  trials: { weight: 1, rounds: 1 },
+  rates: [1],
+  hookShare: 0,
+  endings: ['read'],
+  isPossible: ({ moves }) => moves.includes('lose-answers'),
+  draw({ abilities, random, way }) {
+    const lose = after(0, 'all', { do: 'lose-answers', share: random.pick([0.1, 0.2, 0.3]) });
+    const length = random.int(2000, 4000);
+    const losesLeader = abilities.electsLeader && abilities.moves.includes('leave') && random.chance(0.3);
+    return [
+      lose,
+      losesLeader ? after(length, 'leader', { do: 'leave', by: way(), othersReturn: true }) : allReturn(length),
+    ];
+  },
+};
+
 /** In the order of their first turn. A single fault is the easiest to understand. */
 export const roundKinds = [
   singleFaults,
@@ -183,6 +203,7 @@ export const roundKinds = [
   overlappingOutages,
   damagedReplicas,
   longOutages,
+  lostAnswers,
 ];
 
 const itemAt = <Item>(items: readonly Item[], turn: number): Item => items[turn % items.length] as Item;

@@ -1,5 +1,6 @@
-/** The moves that drop or delay some of the messages between nodes. */
+/** The moves that drop or delay some of the messages between nodes, or to clients. */
 
+import { percent } from '../../../harness/core/measure/format.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import { whileReading } from '../load.ts';
 import { type MoveContext, type MoveOf, presentNodes, without } from '../play/state.ts';
@@ -69,6 +70,17 @@ export async function slowDown({ round, search, tell }: MoveContext, { byMs }: M
   if (round.slowLinks !== undefined) return;
   round.slowLinks = await search.tryInject('slow', { target: 'all', meanMs: byMs, jitterMs: 0 });
   if (round.slowLinks !== undefined) tell(`all links become slower by ${byMs} ms`);
+}
+
+export async function loseAnswers(
+  { round, search, tell }: MoveContext,
+  { share }: MoveOf<'lose-answers'>,
+): Promise<void> {
+  const fault = await search.tryInject('reset', { target: 'all', answers: share });
+  if (fault === undefined) return;
+  tell(`${percent(share)} of the answers to clients are lost, and their connections break`);
+  const end = 'clients get all answers again';
+  round.disruptions.add({ kind: 'links', nemesis: 'reset', nodes: [], end, heal: fault.heal });
 }
 
 const undisturbedNode = ({ round, nodes }: MoveContext): NodeId | undefined =>

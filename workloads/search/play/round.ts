@@ -6,7 +6,7 @@ import type { Nanos } from '../../../harness/core/model/types.ts';
 import { type Round, type Step, stepNote } from '../../../harness/core/search/round.ts';
 import { createRandom } from '../../../harness/core/util/random.ts';
 import { damage } from '../moves/damage.ts';
-import { cutLinks, holdMessages, slowDown, stallConnections } from '../moves/links.ts';
+import { cutLinks, holdMessages, loseAnswers, slowDown, stallConnections } from '../moves/links.ts';
 import { changeMembers } from '../moves/members.ts';
 import { bringBack, leave, restart, restartWithout } from '../moves/outages.ts';
 import { crashAtNextSite, injectOwnFault } from '../moves/own-faults.ts';
@@ -94,6 +94,8 @@ async function makeMove(context: MoveContext): Promise<void> {
       return holdMessages(context);
     case 'stall':
       return stallConnections(context);
+    case 'lose-answers':
+      return loseAnswers(context, move);
     case 'slow':
       return slowDown(context, move);
     case 'send':

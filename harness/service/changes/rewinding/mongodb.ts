@@ -2,7 +2,6 @@
 import type { Db, Document, MongoClient } from 'mongodb';
 import { library } from '../../library.ts';
 import { databasesOf, mongoClient } from '../mongodb.ts';
-import { NotRewound } from '../rewind.ts';
 import { maxRows, tooLarge } from '../snapshots.ts';
 import { documentOf } from './bson.ts';
 import { replacing } from './cells.ts';
@@ -74,8 +73,8 @@ export const rewindMongodb: OpenRewinder = async ({ store, container, opened }) 
       const restoreCollections = await withRetries(markCollections);
       const restoreRows = await rows.mark();
       return async (options) => {
-        // The driver reconnects by itself, and the port of a stopped container may be another's by now.
-        if ((await container.address(store.port)) !== address) throw new NotRewound('it has restarted');
+        // The driver reconnects by itself, so the engine must confirm again that the port leads to this container.
+        await container.address(store.port);
         await restoreCollections();
         await restoreRows(options);
       };

@@ -237,7 +237,7 @@ export type Ability = { readonly means: string } | { readonly reason: string };
 /** Excludes the faults that the controller injects itself, through the engine or the node. */
 export type AbilityName = Exclude<
   Capability,
-  'stop' | 'control' | 'membership' | 'cpu' | 'memory' | 'connections' | 'upgrade'
+  'stop' | 'control' | 'membership' | 'cpu' | 'memory' | 'connections' | 'upgrade' | 'lost-answers'
 >;
 export type Abilities = Readonly<Record<AbilityName, Ability>>;
 

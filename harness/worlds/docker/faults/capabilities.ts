@@ -30,6 +30,11 @@ export function needsDedicatedDisks(
   return planned.includes('crash-point') || dedicatedDiskFaults.some((need) => all.includes(need));
 }
 
+/** Whether the run may lose answers. A relay costs time for each request, so other runs have none. */
+export const needsRelays = ({ recorder, laterNemeses = [] }: WorldOptions): boolean =>
+  laterNemeses.includes('reset') ||
+  recorder.header.schedule.some(({ nemesis, options }) => nemesis === 'reset' && options.answers !== undefined);
+
 /** The faults that do not need the fault agent. */
 export const engineAbilities = ({ canLimitCpu, canLimitMemory }: EngineResources) =>
   ({
@@ -63,6 +68,8 @@ export function capabilitiesOf(parts: ClusterParts) {
     can.delete('upgrade');
     cannot.set('upgrade', `${target.name} has no image of its own to upgrade`);
   }
+  if (parts.clientPorts.hasRelays) can.set('lost-answers', 'a relay on loopback drops them, and resets the connection');
+  else cannot.set('lost-answers', 'this run was started without relays for its clients');
   if (target.membership === undefined) cannot.set('membership', `${target.name} has a fixed membership`);
   else can.set('membership', membershipMethod);
   return { can, cannot };

@@ -9,6 +9,7 @@ import type { Target } from '../../../core/model/target.ts';
 import type { Evidence, Nanos, NodeEvent, NodeId, VariantSettings } from '../../../core/model/types.ts';
 import type { Abilities, Fault } from '../agent/protocol.ts';
 import type { AgentLink } from '../agent-link.ts';
+import type { ClientPorts } from '../clients/client-ports.ts';
 import type { EngineResources } from '../engine/resources.ts';
 import { ports } from '../entry/settings.ts';
 import type { NodeReport } from '../entry.ts';
@@ -23,6 +24,7 @@ export interface ClusterParts {
   readonly nodes: ReadonlyMap<NodeId, ContainerNode>;
   readonly helpers: readonly ContainerNode[];
   readonly agent: AgentLink;
+  readonly clientPorts: ClientPorts;
   readonly malfunctions: Malfunctions;
   readonly lines: ActivitySource;
   /** If set, a network fault or its heal counts as soon as its rules are in place. The run must wait for these probes at its end. */

@@ -1,8 +1,6 @@
 /**
  * The container of one node or helper: created once, then started and stopped many times. Its output is read as it arrives, so
  * that the history has what a node logged before it was killed.
- *
- * A published port changes with every start. While the container is down it has none, and its old port may belong to another node.
  */
 
 import type Docker from 'dockerode';
@@ -23,6 +21,8 @@ export interface ContainerNode {
   readonly limits: ResourceLimits;
   /** The address on the run's network. */
   readonly address: string;
+  /** The loopback port for each of its ports. It is the same after each start. */
+  readonly hostPorts: ReadonlyMap<number, number>;
   /** The number of starts. A command that was given to one process does not apply to the next. */
   incarnation(): number;
   running(): boolean;
@@ -79,12 +79,15 @@ export interface NodeListener {
   exited(node: NodeId, setting: SystemContainer, exit: Exit): void;
 }
 
-export interface ContainerNodeParts extends Pick<ContainerNode, 'id' | 'setting' | 'address' | 'limits' | 'redact'> {
+export interface ContainerNodeParts
+  extends Pick<ContainerNode, 'id' | 'setting' | 'address' | 'hostPorts' | 'limits' | 'redact'> {
   readonly engine: Engine;
   readonly listener: NodeListener;
   /** Builds or pulls the image if necessary, and returns its reference. */
   requireImage(image: string): Promise<string>;
   create(image: string): Promise<Docker.Container>;
+  /** Is told before each start and after each exit. */
+  onState?(isUp: boolean): void;
   /** Whether the run is being torn down. */
   isOver(): boolean;
 }
@@ -138,9 +141,11 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
     attachment = current;
     incarnation++;
     state = 'starting';
+    parts.onState?.(true);
     void current.ended.then(() => {
       if (current.isDetached()) return;
       ports = new Map();
+      parts.onState?.(false);
       outputBeforeRestart = '';
       state = expected || setting.restart === undefined ? 'down' : 'restarting';
       if (!expected) exitCode = onUnexpectedExit(current.drained, performance.now() - startedAt);
@@ -170,6 +175,7 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
       return container;
     },
     address,
+    hostPorts: parts.hostPorts,
     limits,
     incarnation: () => incarnation,
     running: () => state === 'running',

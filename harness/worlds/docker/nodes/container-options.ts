@@ -21,6 +21,8 @@ export interface Placement {
   readonly isolated?: boolean;
   readonly outside?: OutsideAccess | undefined;
   readonly address: string;
+  /** The loopback port for each port of the container. Default: the engine chooses one at each start. */
+  readonly hostPorts?: ReadonlyMap<number, number>;
   readonly binds: readonly Bind[];
   readonly limits: ResourceLimits;
   readonly apiVersion: string;
@@ -29,13 +31,15 @@ export interface Placement {
 export function containerOptions(
   setting: SystemContainer,
   image: string,
-  { id, run, labels, network, isolated, outside, address, binds, limits, apiVersion }: Placement,
+  { id, run, labels, network, isolated, outside, address, hostPorts, binds, limits, apiVersion }: Placement,
 ): Docker.ContainerCreateOptions {
   const { runtimeOptions = {} } = setting;
   refuseUnsafe(id, runtimeOptions);
   const { cap_drop: dropped = [], domainname: Domainname, mac_address: MacAddress } = runtimeOptions;
-  const byPort = <T>(value: T): Record<string, T> =>
-    Object.fromEntries([...setting.ports, ...(setting.extraPorts ?? [])].map((port) => [`${port}/tcp`, value]));
+  const byPort = <T>(valueFor: (port: number) => T): Record<string, T> =>
+    Object.fromEntries(
+      [...setting.ports, ...(setting.extraPorts ?? [])].map((port) => [`${port}/tcp`, valueFor(port)]),
+    );
   return {
     Image: image,
     name: `pitchpole-${run}-${id}`,
@@ -56,7 +60,7 @@ export function containerOptions(
     }),
     Env: Object.entries(setting.environment ?? {}).map(([name, value]) => `${name}=${value}`),
     Labels: { ...labels, ...composeLabelsOf(setting, run), [partLabel]: id },
-    ExposedPorts: byPort({}),
+    ExposedPorts: byPort(() => ({})),
     Healthcheck: healthCheckOf(setting),
     HostConfig: {
       ...hostConfigOf(runtimeOptions, address),
@@ -75,7 +79,7 @@ export function containerOptions(
       // The controller applies `setting.restart` itself, because active faults must be applied to each new process.
       RestartPolicy: { Name: 'no' },
       CapDrop: ['SYS_TIME', 'SYS_ADMIN', ...(setting.dockerDefaults === true ? [] : ['NET_RAW']), ...dropped],
-      PortBindings: byPort([{ HostIp: '127.0.0.1', HostPort: '' }]),
+      PortBindings: byPort((port) => [{ HostIp: '127.0.0.1', HostPort: String(hostPorts?.get(port) ?? '') }]),
       Binds: binds.filter((bind) => typeof bind === 'string'),
       Mounts: binds.filter((bind) => typeof bind !== 'string'),
     },

@@ -4,6 +4,7 @@ import type Docker from 'dockerode';
 import type { SystemContainer } from '../../../core/model/stack/container.ts';
 import type { NodeId } from '../../../core/model/types.ts';
 import { learnContainer } from '../../common/container-secrets.ts';
+import type { ClientPorts } from '../clients/client-ports.ts';
 import { type EngineResources, limitsOf } from '../engine/resources.ts';
 import { type NodeSettings, ports, settingsVariable } from '../entry/settings.ts';
 import { type PackedFile, tarball } from '../images/tarball.ts';
@@ -32,6 +33,7 @@ export interface FleetOptions extends Pick<ContainerNodeParts, 'engine' | 'liste
   readonly run: string;
   readonly labels: Record<string, string>;
   readonly network: string;
+  readonly clientPorts: ClientPorts;
   readonly isolated: boolean;
   /** See `WorldOptions.tracesStore`. */
   readonly tracesStore?: boolean;
@@ -51,7 +53,8 @@ export async function createNode(id: NodeId, setting: SystemContainer, options: 
   const { engine, program, progress } = options;
   const address = options.addresses[id] as string;
   const limits = limitsOf(setting, options.resources);
-  const placement = { ...options, id, address, limits, binds: options.binds.get(id) ?? [] };
+  const { hostPorts, onState } = await options.clientPorts.add(id, setting, address);
+  const placement = { ...options, id, address, hostPorts, limits, binds: options.binds.get(id) ?? [] };
   const files: PackedFile[] = [
     ...(program === undefined ? [] : [{ name: 'node.mjs', bytes: program }]),
     ...(setting.mounts ?? []).flatMap((mount) =>
@@ -82,7 +85,10 @@ export async function createNode(id: NodeId, setting: SystemContainer, options: 
   for (const hook of [...(setting.postStart ?? []), ...(setting.preStop ?? [])]) learnContainer(secrets, hook);
   // The nodes of a mechanism have no secrets, and their output must reach the history unchanged.
   const redact = program === undefined ? secrets.mask : (text: string) => text;
-  const node = createContainerNode({ ...options, id, setting, address, limits, create, redact }, container);
+  const node = createContainerNode(
+    { ...options, id, setting, address, limits, hostPorts, onState, create, redact },
+    container,
+  );
   return { node, installTrust };
 }
 

@@ -12,6 +12,7 @@ import { createTasks, type Tasks } from '../../common/tasks.ts';
 import type { Abilities } from '../agent/protocol.ts';
 import { type AgentLink, startAgent } from '../agent-link.ts';
 import { nodeProgram } from '../bundle.ts';
+import type { ClientPorts } from '../clients/client-ports.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { Preparation } from '../images/preparation.ts';
 import type { Phases } from '../phases.ts';
@@ -32,6 +33,7 @@ export interface StartUpOptions
   readonly labels: Record<string, string>;
   readonly prepared: Preparation;
   readonly http: Agent;
+  readonly clientPorts: ClientPorts;
   readonly listener: NodeListener;
   readonly phases: Phases;
   /** Give each node a disk that can lose power, if the engine can. */

@@ -6,6 +6,7 @@
 import { describeUnsimulated } from '../../../core/faults/malfunction.ts';
 import { formatDuration } from '../../../core/measure/format.ts';
 import { seconds } from '../../../core/model/define.ts';
+import { runsWith } from '../../../core/model/revision.ts';
 import { closedAddress } from '../../../core/model/stack/closed-address.ts';
 import { assembledNote, type NodeId } from '../../../core/model/types.ts';
 import type { World, WorldOptions } from '../../../core/model/world.ts';
@@ -156,7 +157,7 @@ async function boot(
 }
 
 function connectionsTo(
-  { roles, secrets }: WorldOptions,
+  { roles, secrets, recorder }: WorldOptions,
   { adaptConnection = (connection) => connection }: Deployment,
   { services, clients, logs }: { services: readonly Service[]; clients: Clients; logs: Logs },
 ): World['connection'] {
@@ -186,6 +187,7 @@ function connectionsTo(
         const running = servicesNamed(to).filter(({ host }) => host.up());
         return running[process % running.length]?.addressOf(port) ?? closedAddress;
       },
+      trustsRefusals: !runsWith('provenRefusals', recorder.header),
       traceRequests: () => logs.requestsOf(process),
     });
 }

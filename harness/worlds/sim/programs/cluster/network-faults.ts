@@ -1,17 +1,22 @@
 /** Faults of the network between programs. Clients and helpers are affected only by resets, or if a fault names them. */
 import { stalledConnections } from '../../../../core/faults/evidence.ts';
 import type { Disturbance, FaultOf, FaultTable } from '../../../../core/faults/faults.ts';
+import { createAnswerLoss } from '../../../../core/faults/lost-answers.ts';
 import { formatCount, percent } from '../../../../core/measure/format.ts';
 import type { NodeId } from '../../../../core/model/types.ts';
 import type { Injector } from '../../injector.ts';
 import { networkFaults } from '../../network/network-faults.ts';
 import type { ProgramHost } from '../host.ts';
-import type { Kernel } from '../kernel.ts';
 import type { Socket } from '../network/socket.ts';
 
-export function tcpFaults(injector: Injector<ProgramHost>, kernel: Kernel, allNodes: readonly NodeId[]): FaultTable {
+export function tcpFaults(
+  injector: Injector<ProgramHost>,
+  clients: ProgramHost,
+  allNodes: readonly NodeId[],
+): FaultTable {
   const { hostsOf, activate } = injector;
-  const { internet } = kernel;
+  const { kernel } = clients;
+  const { internet, scheduler } = kernel;
   const random = kernel.random.split('resets');
   const { cut, hold, slow } = networkFaults(injector, internet.network);
   const disturb = ({ peers = allNodes, ...fault }: FaultOf<Disturbance['kind']>) =>
@@ -50,6 +55,24 @@ export function tcpFaults(injector: Injector<ProgramHost>, kernel: Kernel, allNo
           return stalledConnections(nodes, sockets.length);
         },
         () => ({ took: true, how: `${formatCount(release())} held packets were delivered` }),
+      );
+    },
+    'lost-answers'(fault) {
+      const loss = createAnswerLoss(fault, random, (delay, action) =>
+        scheduler.at(scheduler.now + delay, action, undefined),
+      );
+      const silences = (socket: Socket): boolean =>
+        socket.host === clients && fault.nodes.includes(socket.peer.host.id) && loss.intercept(() => socket.abort());
+      return activate(
+        `lose ${fault.share} of the answers of ${fault.nodes}`,
+        () => {
+          internet.silencers.add(silences);
+          return loss.evidence;
+        },
+        () => {
+          internet.silencers.delete(silences);
+          return loss.end();
+        },
       );
     },
     'segment-reset'({ nodes, peers, share }) {

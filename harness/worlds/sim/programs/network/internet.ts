@@ -52,6 +52,8 @@ export class Internet {
   onUnknownName: ((host: ProgramHost, name: string) => void) | undefined;
   /** Each is asked about every data segment that arrives. If one returns true, the connection is reset. */
   readonly resetters = new Set<(from: ProgramHost, to: ProgramHost) => boolean>();
+  /** Each is asked about all data that reaches a socket. If one returns true, the socket drops that and all that follows. */
+  readonly silencers = new Set<(socket: Socket) => boolean>();
   /** Each is told whenever data reaches a socket. */
   readonly dataListeners = new Set<(from: NodeId, to: NodeId) => void>();
   private readonly stalls = new Set<Stall>();

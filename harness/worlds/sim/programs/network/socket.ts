@@ -38,6 +38,8 @@ export class Socket implements Stream, Handle {
   private isClosed = false;
   /** The kernel has forgotten the connection, and answers its segments with RST. */
   private isGone = false;
+  /** See `Internet.silencers`. */
+  private isSilent = false;
   private failure: Failure | undefined;
   /** A write has met the failure, so it is reported even if nothing is being read. */
   private isFailureUrgent = false;
@@ -184,6 +186,10 @@ export class Socket implements Stream, Handle {
     if (this.isGone) return;
     const { internet, journal, scheduler } = this.host.kernel;
     this.heardAt = scheduler.now;
+    if (kind === 'data' && internet.silencers.size > 0 && !this.isClosed) {
+      this.isSilent ||= [...internet.silencers].some((silences) => silences(this));
+    }
+    if (this.isSilent) return;
     if (kind !== 'data') {
       journal.note(eventCode.deliver, this.host, `received ${kind.toUpperCase()} from ${this.peerName()}`);
       if (kind === 'fin') this.fin = 'received';

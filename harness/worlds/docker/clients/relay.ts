@@ -1,0 +1,60 @@
+/** Passes the connections of clients on to a published port, so that answers can be lost on the way. */
+import { createServer, type Socket } from 'node:net';
+import type { AnswerLoss } from '../../../core/faults/lost-answers.ts';
+import { connectDirectly } from './rerouting.ts';
+import { loopback } from './reserved-port.ts';
+
+export interface Relay {
+  readonly port: number;
+  isListening(): boolean;
+  /** Follows the container, so that connections are refused while it is down. */
+  setListening(isUp: boolean): void;
+  /** Also ends its connections. */
+  close(): void;
+}
+
+/** @param intercept is asked about all data from the container */
+export function createRelay(port: number, published: number, intercept: AnswerLoss['intercept']): Relay {
+  const clients = new Set<Socket>();
+  const server = createServer({ allowHalfOpen: true, noDelay: true }, (client) => {
+    clients.add(client);
+    client.unref().once('close', () => clients.delete(client));
+    forward(client, connectDirectly(published).unref(), intercept);
+  });
+  // If another program has taken the port, clients connect directly, and no answer is counted as lost.
+  server.on('error', () => {}).unref();
+  return {
+    port,
+    isListening: () => server.listening,
+    setListening(isUp) {
+      if (!isUp) server.close();
+      else if (!server.listening) server.listen(port, loopback);
+    },
+    close() {
+      server.close();
+      for (const client of clients) client.destroy();
+    },
+  };
+}
+
+function forward(client: Socket, node: Socket, intercept: AnswerLoss['intercept']): void {
+  let isSilent = false;
+  function breakConnection(): void {
+    if (client.writable) client.resetAndDestroy();
+    else client.destroy();
+  }
+  client.pipe(node);
+  client.on('error', () => {});
+  client.on('close', () => node.destroy());
+  client.on('drain', () => node.resume());
+  node.on('data', (bytes: Buffer) => {
+    isSilent ||= intercept(breakConnection);
+    if (!isSilent && !client.write(bytes)) node.pause();
+  });
+  node.on('end', () => {
+    if (!isSilent) client.end();
+  });
+  node.on('error', () => {
+    if (!isSilent) breakConnection();
+  });
+}
