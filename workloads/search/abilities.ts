@@ -16,7 +16,12 @@ export interface Abilities {
   readonly triggers: readonly Trigger['on'][];
   readonly moves: readonly Move['do'][];
   /** The contract's own faults. */
-  readonly faults: readonly { readonly kind: string; readonly choice: number; readonly restarts: boolean }[];
+  readonly faults: readonly {
+    readonly kind: string;
+    readonly choice: number;
+    readonly restarts: boolean;
+    readonly hitsPrimary?: boolean;
+  }[];
   readonly hasLastingFaults: boolean;
   /** Whether much that was promised about the replicas is tested only by those. */
   readonly needsSingleFaults: boolean;
@@ -63,7 +68,12 @@ export function abilitiesOf(controls: StepControls, generation: Generation): Abi
     triggers: ['time', 'acknowledgement', ...(hasLeaders ? (['leader'] as const) : []), ...(activities?.kinds ?? [])],
     moves: (Object.keys(isPossible) as Move['do'][]).filter((move) => isPossible[move]),
     faults: groupsOf(faults, ({ kind }) => kind).flatMap((ofKind) =>
-      ofKind.map(({ kind, restarts = false }, choice) => ({ kind, choice, restarts })),
+      ofKind.map(({ kind, restarts = false, hitsPrimary = false }, choice) => ({
+        kind,
+        choice,
+        restarts,
+        hitsPrimary,
+      })),
     ),
     hasLastingFaults: generation.hasLastingFaults === true,
     needsSingleFaults: isReplicated && (!replicas.electsLeader || generation.promisesTimes === true),

@@ -9,6 +9,8 @@ export interface FaultChoice {
   readonly kind: string;
   /** Its heal starts a node, so it can hit again while the node recovers. */
   readonly restarts?: boolean;
+  /** It hits a primary that is not among the `Replicas`, and that no other move may touch. Such faults get rounds of their own. */
+  readonly hitsPrimary?: boolean;
   /** Resolves to undefined if it is skipped. */
   inject(): Promise<InjectedFault | undefined>;
 }

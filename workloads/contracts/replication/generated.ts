@@ -167,7 +167,7 @@ function primaryChoices(set: ReplicaSet, routing: Routing): FaultChoice[] {
   if (promises.toleratesRestart && (canRejoin || !failsOverByItself))
     choices.push({ kind: 'restart', inject: () => restart(set, routing) });
   if (has('switchover')) choices.push({ kind: 'switchover', inject: () => switchOver(set, routing) });
-  return choices;
+  return choices.map((choice) => ({ ...choice, hitsPrimary: true }));
 }
 
 async function failOver(set: ReplicaSet, routing: Routing, kind: string): Promise<InjectedFault> {

@@ -65,6 +65,21 @@ export const singleFaults: RoundKind = {
   },
 };
 
+export const faultsOfPrimary = ({ faults }: Abilities): Abilities['faults'] =>
+  faults.filter(({ hitsPrimary }) => hitsPrimary);
+
+/** Writes are lost with a primary, which would get only a few of the single faults. */
+export const lostPrimaries: RoundKind = {
+  ...singleFaults,
+  name: 'lost primaries',
+  rates: [1],
+  weight: 9,
+  trials: { weight: 24, rounds: 2 },
+  isPossible: (abilities) => faultsOfPrimary(abilities).length > 0,
+  draw: ({ abilities, ...palette }, turn) =>
+    singleFaults.draw({ ...palette, abilities: { ...abilities, faults: faultsOfPrimary(abilities) } }, turn),
+};
+
 /** Any trigger, role and move. */
 const mixedFaults: RoundKind = {
   name: 'mixed faults',
@@ -197,6 +212,7 @@ const lostAnswers: RoundKind = {
 /** In the order of their first turn. A single fault is the easiest to understand. */
 export const roundKinds = [
   singleFaults,
+  lostPrimaries,
   mixedFaults,
   crashesAtSites,
   delayedMessages,

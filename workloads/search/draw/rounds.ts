@@ -5,7 +5,7 @@ import type { Random } from '../../../harness/core/util/random.ts';
 import type { Abilities } from '../abilities.ts';
 import { weighted } from '../draws.ts';
 import { burst } from '../load.ts';
-import { longOutages, type RoundKind, roundKinds, singleFaults } from './kinds.ts';
+import { faultsOfPrimary, lostPrimaries, longOutages, type RoundKind, roundKinds, singleFaults } from './kinds.ts';
 import { after, drawPalette } from './palette.ts';
 
 /** Short trials shrink, but some bugs need an old cluster. */
@@ -20,9 +20,11 @@ export const possibleKinds = (abilities: Abilities): RoundKind[] =>
 
 /** The kinds with which a long run begins. A run of the default length plays at least these. */
 export function firstKinds(abilities: Abilities): RoundKind[] {
-  const kinds = possibleKinds(abilities);
+  const kinds = possibleKinds(abilities).flatMap((kind) =>
+    kind === lostPrimaries ? faultsOfPrimary(abilities).map(() => kind) : kind,
+  );
   if (!abilities.hasLastingFaults) return kinds;
-  const others = kinds.filter((kind) => kind !== singleFaults && kind !== longOutages);
+  const others = kinds.filter((kind) => ![singleFaults, lostPrimaries, longOutages].includes(kind));
   return [...Array.from({ length: turnsBeforeLastingFaults }, () => others).flat(), ...kinds];
 }
 
