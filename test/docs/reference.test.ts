@@ -93,7 +93,7 @@ it.each(['api', 'checkers', 'workloads'])('each entry of %s.md defines or links 
       .join('\n')
       .replace(/\/\*.*?\*\/|\/\/[^\n]*|'[^'\n]*'/gs, '');
     const typeParameters =
-      code.match(/^(?:[a-z ]+ | {2})\w*<.*?>(?=\(| =| \{|\s+extends)|\[\w+ in |infer \w+|\(<\w+/gm)?.join() ?? '';
+      code.match(/^(?:[a-z ]+ | {2})\w*\??<.*?>(?=\(| =| \{|\s+extends)|\[\w+ in |infer \w+|\(<\w+/gm)?.join() ?? '';
     const isExplained = (name: string): boolean =>
       new RegExp(`^(interface|type|class) ${name}\\b|\\[\`${name}\`\\]\\(`, 'm').test(text) ||
       new RegExp(`([<[]|, |const |infer )${name}\\b`).test(typeParameters);

@@ -88,7 +88,7 @@ export interface RunningStack {
   /** Whether the run's network has no way out. Containers only. */
   readonly isIsolated?: boolean;
   /** Runs code whose TCP connections may use the names and addresses of the run's network. Containers only. */
-  readonly asClient?: <Result>(reach: Reach, work: () => Result) => Result;
+  asClient?<Result>(reach: Reach, work: () => Result): Result;
   /** What another process must use in place of a result of `Connection.address`, so that its answers can be lost. Containers only. */
   addressForProgram?(address: string): string;
   /** Whether no container with this name takes connections now. Containers only. */

@@ -5,7 +5,7 @@ import type { Random } from '../../../harness/core/util/random.ts';
 import type { Abilities } from '../abilities.ts';
 import { weighted } from '../draws.ts';
 import { burst } from '../load.ts';
-import { faultsOfPrimary, lostPrimaries, longOutages, type RoundKind, roundKinds, singleFaults } from './kinds.ts';
+import { faultsOfPrimary, longOutages, lostPrimaries, type RoundKind, roundKinds, singleFaults } from './kinds.ts';
 import { after, drawPalette } from './palette.ts';
 
 /** Short trials shrink, but some bugs need an old cluster. */
