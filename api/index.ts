@@ -191,6 +191,8 @@ export type {
   ClientProgramOptions,
 } from '../harness/worlds/process/client-program.ts';
 export { nemeses, workloads } from '../targets/built-ins.ts';
+export { sqlTransactions } from '../targets/systems/sql/client.ts';
+export type { SqlTransactionOptions } from '../targets/systems/sql/options.ts';
 export { batch } from '../workloads/contracts/batch/contract.ts';
 export type { BatchOptions } from '../workloads/contracts/batch/options.ts';
 export { bulkhead } from '../workloads/contracts/bulkhead/contract.ts';

@@ -21,6 +21,7 @@ import { checkExports } from '../service/modules/check-exports.ts';
 import { resolveModule } from '../service/modules/module.ts';
 import { layoutOf } from '../service/nodes.ts';
 import { tryRead, withShapeCheck } from '../service/read-shapes.ts';
+import type { SelfContainedClient } from '../service/self-contained-client.ts';
 import type { Service } from '../service/service.ts';
 import { statusHooks } from '../service/status.ts';
 import { resolveStubs } from '../service/stubs/stubs.ts';
@@ -155,7 +156,8 @@ export function defineService(
         if (users !== undefined) await logInAll(connection, http);
         await tryOut(connection, application, http);
       }
-      const client = service.clients?.[running];
+      const client: (ClientFactory & Partial<SelfContainedClient>) | undefined = service.clients?.[running];
+      await client?.prepare?.(connection, connection.nodes.filter(isClientNode));
       if (client !== undefined) await tryRead(running, client, connection);
     },
     ...general,

@@ -20,6 +20,7 @@ import type { Accepted } from '../service/accept.ts';
 import { hookRules, hooksWorked, memberHooks, type ServiceHooks } from '../service/hooks.ts';
 import type { HttpClient } from '../service/http-client.ts';
 import type { ServicePromises } from '../service/promises.ts';
+import type { SelfContainedClient } from '../service/self-contained-client.ts';
 
 /** The part of a `Service` that decides which tests it gets. */
 export interface TestedService extends Pick<System, 'container' | 'helpers'>, Pick<ServicePromises, 'survives'> {
@@ -232,8 +233,9 @@ function inRounds(steps: readonly Step[]): Test {
 
 export function loadScenarioOf(service: TestedService, workload: string, { aimsReads, ...plan }: Plan): Scenario {
   const { clients, inspect, scenario, accept } = service;
-  const client = clients[workload] as ClientFactory & Partial<HttpClient>;
+  const client = clients[workload] as ClientFactory & Partial<HttpClient & SelfContainedClient>;
   const workloadOptions = {
+    ...client.workloadOptions,
     ...(client.actions?.includes('cas') === false ? { casShare: 0 } : {}),
     ...(aimsReads ? { aimedReads: true } : {}),
     ...scenario?.workloadOptions,

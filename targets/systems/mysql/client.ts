@@ -5,9 +5,10 @@ import { errorMessage } from '../../../harness/core/util/errors.ts';
 import { type ActionContext, casAction, clientsOf, Refusal } from '../parts/actions.ts';
 import { load, withTimeout } from '../parts/library.ts';
 import { withSession } from '../parts/session-client.ts';
+import type { Login } from '../sql/dialect.ts';
 
 export const library = 'mysql2';
-const timeoutMs = 2000;
+const catalogueLogin: Login = { user: 'client', password: '', database: '' };
 
 /** ER_OPTION_PREVENTS_STATEMENT: the server is a read-only replica. */
 const readOnly = 1290;
@@ -25,13 +26,13 @@ export const tables = [
 
 type Rows = readonly Readonly<Record<string, Json>>[];
 
-export async function connect(address: string) {
+export async function connect(address: string, timeoutMs = 2000, login = catalogueLogin) {
   const [host = '', port] = address.split(':');
   // A single connection never retries or reconnects, unlike a pool.
   const connection = load<typeof import('mysql2')>(library).createConnection({
     host,
     port: Number(port),
-    user: 'client',
+    ...login,
   });
   let isOpen = true;
   const end = (): void => {
@@ -57,7 +58,7 @@ export async function connect(address: string) {
 export const queryOnce = (address: string, text: string): Promise<Rows> =>
   withSession(connect)(address, ({ query }) => query(text));
 
-const clientOf = clientsOf(connect);
+const clientOf = clientsOf((address) => connect(address));
 type Changed = { readonly affectedRows: number };
 
 const setClient = clientOf({

@@ -2,9 +2,10 @@
 
 import type { ClientFactory } from '../../../harness/core/model/target.ts';
 import type { Completion, Invocation, Json, VariantSettings } from '../../../harness/core/model/types.ts';
-import { errorMessage } from '../../../harness/core/util/errors.ts';
 import { sessionClient } from '../parts/session-client.ts';
+import { type Steps, transact } from '../sql/transaction.ts';
 import { connect, type Database, isRefusal } from './connection.ts';
+import { listsIn, postgresDialect } from './lists.ts';
 
 type Perform = (invocation: Invocation, database: Database, variant: VariantSettings) => Promise<Completion>;
 
@@ -68,33 +69,7 @@ export const setClient = clientOf(async ({ action, input, key = '' }, { query })
   return done;
 });
 
-const readList = 'select value from lists where key = $1';
-const appendToList =
-  'insert into lists values ($1, array[$2::integer]) on conflict (key) do update set value = lists.value || excluded.value';
-
 /** Supports `txn`: appends to and reads of lists, in one transaction at the variant's isolation level. */
-export const transactionClient = clientOf(async ({ input }, database, { isolation }) => {
-  const steps = input as readonly (readonly ['append' | 'r', string, Json])[];
-  const output: Json[] = [];
-  let isCommitting = false;
-  try {
-    // Otherwise the clients would spend most of the run in deadlocks, which the server looks for after a second.
-    await database.query(
-      `begin isolation level ${String(isolation).replace('-', ' ')}; set local lock_timeout = '50ms'`,
-    );
-    for (const [f, key, value] of steps) {
-      const { rows } = await (f === 'r' ? database.query(readList, [key]) : database.query(appendToList, [key, value]));
-      output.push(f === 'r' ? [f, key, (rows[0]?.value ?? []) as Json] : [f, key, value]);
-    }
-    isCommitting = true;
-    const { command } = await database.query('commit');
-    // COMMIT of an aborted transaction rolls it back without an error.
-    return command === 'COMMIT' ? { type: 'ok', output } : { type: 'fail', error: 'the transaction was rolled back' };
-  } catch (error) {
-    if (isCommitting && !isRefusal(error)) throw error;
-    // Nothing was committed. If the connection is closed instead of rolled back, the server rolls back by itself.
-    if (isRefusal(error)) await database.query('rollback').catch(database.end);
-    else database.end();
-    return { type: 'fail', error: errorMessage(error) };
-  }
-});
+export const transactionClient = clientOf(({ input }, database, { isolation }) =>
+  transact(listsIn(database, 'lists'), postgresDialect, String(isolation), input as Steps),
+);

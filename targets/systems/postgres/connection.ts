@@ -1,11 +1,13 @@
 /** A connection to PostgreSQL, using the `pg` library. */
 import { load, withTimeout } from '../parts/library.ts';
 import type { Session } from '../parts/session-client.ts';
+import type { Login } from '../sql/dialect.ts';
 
 export const library = 'pg';
 
 /** Much longer than a normal response, and shorter than a fault. */
 const timeoutMs = 1500;
+const superuser: Login = { user: 'postgres', password: '', database: 'postgres' };
 
 export interface QueryResult {
   /** The server's command tag. A commit of an aborted transaction returns `ROLLBACK` instead of `COMMIT`. */
@@ -31,11 +33,13 @@ interface LibraryClient {
 }
 
 /** Connects to `host:port`. Rejects if the server does not respond in time or refuses the connection. */
-export async function connect(address: string, waitMs = timeoutMs): Promise<Database> {
+export async function connect(address: string, waitMs = timeoutMs, login = superuser): Promise<Database> {
   const { Client } = load<Library>(library);
   const [host, port] = address.split(':');
+  // As a function, an empty password keeps the driver from looking in the user's variables and files.
+  const password = (): string => login.password;
   // A `Client` never retries or reconnects, unlike a `Pool`. Only one statement runs at a time, so nothing is queued.
-  const client = new Client({ host, port: Number(port), user: 'postgres', database: 'postgres' });
+  const client = new Client({ host, port: Number(port), ...login, password, ssl: false });
   let isOpen = true;
   const end = (): void => {
     isOpen = false;
