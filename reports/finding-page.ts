@@ -12,6 +12,7 @@ import type {
 import type { StabilityMap } from '../harness/core/model/stability.ts';
 import type { DocumentCard } from '../harness/core/model/target.ts';
 import type { Nanos, WorldKind } from '../harness/core/model/types.ts';
+import type { Anomaly } from '../harness/core/model/verdict.ts';
 import { describeSearch } from '../harness/core/search/trials.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { seedText } from '../harness/core/util/random.ts';
@@ -38,6 +39,7 @@ import {
   testStatus,
   violationOf,
 } from './model.ts';
+import { isOutage } from './outage.ts';
 import { storedReplay } from './replay-command.ts';
 import { type RunPage, runPage } from './run-page.ts';
 import type { DisplayStatus } from './status.ts';
@@ -91,7 +93,11 @@ export interface FlawPage {
   readonly traffic?: Traffic;
 }
 
-export type ListedEntry = Entry & { readonly hasComparison?: boolean };
+export type ListedEntry = Entry & {
+  readonly hasComparison?: boolean;
+  /** The name of its anomaly, if the first section draws that below its main one. */
+  readonly drawnAs?: string;
+};
 
 export interface FindingPage {
   readonly id: string;
@@ -129,6 +135,8 @@ export function findingPage(finding: Finding, suite: SuiteResult): FindingPage {
   const situation = findingSituation(asShown, suite);
   const { card, contract, source = card?.section } = finding.pattern;
   const sample = finding.tests.map((result) => runOf(result)?.history).find((history) => history !== undefined);
+  const flaws = sections.map((result) => flawPage(result, finding, suite));
+  const drawn = flaws[0]?.[flaws[0].primary]?.others ?? [];
   return {
     id: finding.pattern.id,
     title: finding.pattern.title,
@@ -142,6 +150,7 @@ export function findingPage(finding: Finding, suite: SuiteResult): FindingPage {
       text,
       replay,
       hasComparison: anomaly.comparison !== undefined,
+      ...(drawn.some((other) => other.anomaly.name === anomaly.name) && { drawnAs: anomaly.name }),
     })),
     openPoints: openPointsOf(finding),
     warnings: suite.warnings ?? [],
@@ -172,7 +181,7 @@ export function findingPage(finding: Finding, suite: SuiteResult): FindingPage {
       [finding.world === 'sim' ? 'duration (real time)' : 'duration', durationText(finding.milliseconds * 1e6)],
     ],
     ...defined({ card, source }),
-    flaws: sections.map((result) => flawPage(result, finding, suite)),
+    flaws,
     environment: Object.entries(suite.environment),
     version: suite.version,
     run: suite.id,
@@ -205,12 +214,9 @@ function flawPage(result: TestResult, finding: Finding, suite: SuiteResult): Fla
   const primary = runOf(result) === undefined && buggy?.shown !== undefined ? 'flawed' : decisive;
   const run = (variant: VariantName, like?: Summary): RunPage | undefined => {
     const found = runOf(result, variant);
-    return (
-      found && {
-        ...runPage(earliestFirst(found), variant, result, testReplay(finding, result, variant) ?? '', like),
-        ...waterfallIn(found, result, finding),
-      }
-    );
+    if (found === undefined) return undefined;
+    const page = runPage(earliestFirst(found), variant, result, testReplay(finding, result, variant) ?? '', like);
+    return withWaterfalls(page, found, result, finding);
   };
   const first = run(primary);
   const second = run(primary === 'fixed' ? 'flawed' : 'fixed', first?.summary);
@@ -258,10 +264,15 @@ function flawPage(result: TestResult, finding: Finding, suite: SuiteResult): Fla
 /** As many as fit on a laptop's first screen. */
 const maxWaterfallRows = 16;
 
-function waterfallIn(run: RunResult, result: TestResult, { pattern }: Finding): Pick<RunPage, 'waterfall'> {
-  const anomaly = pattern.contract && firstAnomaly(run, result);
-  if (anomaly === undefined || run.history === undefined) return {};
-  const waterfall = waterfallOf(run.history, anomaly, maxWaterfallRows);
+function withWaterfalls(page: RunPage, run: RunResult, result: TestResult, { pattern }: Finding): RunPage {
+  if (pattern.contract === undefined) return page;
+  const others = (page.others ?? []).map((other) => ({ ...other, ...waterfallIn(run, other.anomaly) }));
+  return { ...page, ...waterfallIn(run, firstAnomaly(run, result)), others };
+}
+
+function waterfallIn({ history }: RunResult, anomaly: Anomaly | undefined): Pick<RunPage, 'waterfall'> {
+  if (anomaly === undefined || history === undefined) return {};
+  const waterfall = waterfallOf(history, anomaly, maxWaterfallRows);
   return waterfall.rows.length === 0 ? {} : { waterfall };
 }
 
@@ -283,9 +294,7 @@ function recoveryText(runs: Pick<FlawPage, VariantName>, breakdowns: FlawPage['b
 
 function recovery({ verdicts }: RunPage, breakdown: Breakdown | undefined): string {
   // The times are only those of the faults after which an operation succeeded.
-  const outage = verdicts
-    .flatMap(({ anomalies }) => anomalies)
-    .find(({ name }) => ['unavailable', 'no-recovery'].includes(name));
+  const outage = verdicts.flatMap(({ anomalies }) => anomalies).find(isOutage);
   if (outage !== undefined) return `did not recover in time (${outage.name})`;
   const times = (breakdown?.recoveries ?? []).flatMap(({ afterHeal }) => afterHeal ?? []);
   if (times.length === 0) return 'not measured';
@@ -316,7 +325,7 @@ function shrunkOf(result: TestResult, finding: Finding, run: string): Pick<FlawP
       : storedReplay(small.replayFile ?? `.pitchpole/runs/${run}/${file}`, finding);
   const page = runPage(earliestFirst(small), 'shrunk', result, replay, undefined);
   return {
-    shrunk: { ...page, ...waterfallIn(small, result, finding) },
+    shrunk: withWaterfalls(page, small, result, finding),
     shrinkage: { ...shrinkage, size: shrunkSize(result.shrunk) },
   };
 }

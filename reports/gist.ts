@@ -91,8 +91,10 @@ function countText(value: Json, times: number, of: number): string {
   return visible(`→ ${plural(of, 'value')}, ${times === 0 ? 'without' : 'with'} ${jsonText(value, 20)}${repeats}`);
 }
 
+type Step = readonly [verb: Json, key: Json, value: Json];
+
 /** The steps of a committed transaction, with their results. */
-function stepsOf({ action, completion }: Operation): (readonly [verb: Json, key: Json, value: Json])[] {
+function stepsOf({ action, completion }: Operation): Step[] {
   if (action !== 'txn' || completion.type !== 'ok' || !Array.isArray(completion.output)) return [];
   return completion.output.map((step: Json) => {
     const [verb = null, key = null, value = null]: readonly Json[] = Array.isArray(step) ? step : [];
@@ -103,15 +105,24 @@ function stepsOf({ action, completion }: Operation): (readonly [verb: Json, key:
 /** `txn read k2 […,10,11]; append k2 12`: the steps on the anomaly's keys. */
 export function stepsText(operation: Operation, { keys }: Focus): string | undefined {
   const all = stepsOf(operation);
-  const steps = all
-    .filter(([, key]) => key !== null && keys.has(idOf(key)))
-    .map(([verb, key, value]) => {
-      const end =
-        Array.isArray(value) && value.length > 2 ? `[…,${jsonText(value.slice(-2), 20).slice(1)}` : jsonText(value, 20);
-      return `${verb === 'r' ? 'read' : jsonText(verb, 10)} ${jsonText(key, 20)} ${end}`;
-    });
+  const steps = all.filter(([, key]) => key !== null && keys.has(idOf(key))).map((step) => stepText(step, 2));
   if (steps.length === 0 || steps.length > shortList) return undefined;
   return visible(`txn ${steps.join('; ')}${steps.length < all.length ? ' (and others)' : ''}`);
+}
+
+/** All steps of a committed transaction. Undefined for any other operation. */
+export function transactionText(operation: Operation): string | undefined {
+  const steps = stepsOf(operation).map((step) => stepText(step, 4));
+  return steps.length === 0 ? undefined : visible(truncate(`txn ${steps.join('; ')}`, 400));
+}
+
+/** Of a list, it shows the last elements, because appends change those. */
+function stepText([verb, key, value]: Step, elements: number): string {
+  const isLong = Array.isArray(value) && value.length > elements;
+  const end = isLong
+    ? `[…,${jsonText(value.slice(-elements), 10 * elements).slice(1)}`
+    : jsonText(value, 10 * elements);
+  return `${verb === 'r' ? 'read' : jsonText(verb, 10)} ${jsonText(key, 20)} ${end}`;
 }
 
 /** The rows of a long result that best match the anomaly's keys and values. Undefined if no row matches. */

@@ -12,8 +12,10 @@ import { showsFailure } from '../harness/core/search/failures.ts';
 import { mostRelevant, unacceptedIn } from '../harness/core/test/known.ts';
 import type { Trace } from '../harness/core/trace/trace.ts';
 import { defined } from '../harness/core/util/defined.ts';
+import { groupsOf } from '../harness/core/util/groups.ts';
 import { memoized } from '../harness/core/util/memoized.ts';
 import { seedText } from '../harness/core/util/random.ts';
+import { outageLines } from './outage.ts';
 import { mainAnomaly, type Summary, summarize } from './summary.ts';
 import { plural, type Shown, sentence, visible } from './text.ts';
 import type { Records } from './trace/attribution.ts';
@@ -21,6 +23,8 @@ import type { Race } from './trace/competing.ts';
 import type { Waterfall } from './waterfall/rows.ts';
 
 export const historyCap = 10_000;
+/** More than the kinds that Elle finds in one history. A user's checker may give each anomaly a name of its own. */
+const maxOthers = 30;
 const observationCap = 5_000;
 /** Characters of inputs and outputs. Small ones do not count towards the total. */
 const valueCaps = { small: 1_000, one: 200_000, total: 20_000_000 };
@@ -62,8 +66,16 @@ export interface RunPage {
   readonly summary?: Summary;
   /** For a violation of a contract. It is drawn in place of the excerpt. */
   readonly waterfall?: Waterfall;
+  /** For an outage: the states of the nodes, as lines. */
+  readonly states?: readonly string[];
+  /** One for each other kind of anomaly in the run. */
+  readonly others?: readonly OtherAnomaly[];
   readonly trace?: PageTrace;
 }
+
+export interface OtherAnomaly
+  extends Required<Pick<RunPage, 'anomaly' | 'summary' | 'states'>>,
+    Pick<RunPage, 'waterfall'> {}
 
 /** The requests, calls and log lines that a page holds of a run. */
 export interface PageTrace extends Records, Pick<Trace, 'services' | 'omissions'> {
@@ -95,6 +107,7 @@ export function runPage(
   const anomaly = anomalyOf(result, tested);
   const { history } = result;
   const summary = history === undefined ? undefined : summarize(history, anomaly, like);
+  const others = othersOf(result, tested, anomaly);
   return {
     variant,
     name: nameOf(variant, tested),
@@ -116,7 +129,9 @@ export function runPage(
     ...(result.omittedFile === undefined ? {} : { omitted: true }),
     ...(history === undefined || summary === undefined
       ? {}
-      : { history: withoutLargeValues(capped(history, summary, anomaly), summary), summary }),
+      : { history: withoutLargeValues(capped(history, [{ summary, anomaly }, ...others]), summary), summary }),
+    states: outageLines(history, anomaly),
+    others,
     ...(history === undefined || history.operations.length <= historyCap
       ? {}
       : { outcomes: history.operations.map(outcomeOf) }),
@@ -126,6 +141,23 @@ export function runPage(
       messages: result.omittedFile === undefined ? (history?.messages.length ?? 0) : 0,
     },
   };
+}
+
+/** Picks the first anomaly of each other name. A test of points and a search have a section for each failure instead. */
+function othersOf(
+  { history, verdicts }: RunResult,
+  { sweep, search }: TestResult,
+  main: Anomaly | undefined,
+): OtherAnomaly[] {
+  if (history === undefined || (sweep ?? search) !== undefined) return [];
+  const others = verdicts.flatMap(({ anomalies }) => anomalies).filter(({ name }) => name !== main?.name);
+  return groupsOf(others, ({ name }) => name)
+    .slice(0, maxOthers)
+    .map(([anomaly]) => ({
+      anomaly: readable(anomaly),
+      summary: summarize(history, anomaly),
+      states: outageLines(history, anomaly),
+    }));
 }
 
 function nameOf(shown: Shown, { test, buggy }: TestResult): string {
@@ -139,31 +171,38 @@ function nameOf(shown: Shown, { test, buggy }: TestResult): string {
 export function abridged(run: RunPage): RunPage {
   const { history, summary, anomaly } = run;
   if (history === undefined || summary === undefined) return run;
-  const kept = capped(history, summary, anomaly, abridgedCaps);
+  const kept = capped(history, [{ summary, anomaly }], abridgedCaps);
   const observations = kept.observations.map((observation) => ({ ...observation, state: null }));
   const isWhole = kept.operations.length === run.totals.operations;
   const outcomes = run.outcomes ?? (isWhole ? undefined : history.operations.map(outcomeOf));
-  return { ...run, history: { ...kept, observations }, ...defined({ outcomes }) };
+  return { ...run, others: [], history: { ...kept, observations }, ...defined({ outcomes }) };
 }
 
-/** Keeps the operations around the evidence and those that the excerpt, counterexample or cycle refers to. */
+interface Excerpt {
+  readonly summary: Summary;
+  readonly anomaly: Anomaly | undefined;
+}
+
+/** Keeps the operations around the first excerpt and those that any excerpt, counterexample or cycle refers to. */
 function capped(
   { calls: _, ...history }: History,
-  summary: Summary,
-  anomaly: Anomaly | undefined,
+  excerpts: readonly [Excerpt, ...Excerpt[]],
   caps = { operations: historyCap, observations: observationCap },
 ): History {
   const observations = thinned(history.observations, caps.observations);
   const { operations } = history;
   const cap = caps.operations;
   if (operations.length <= cap) return { ...history, observations, messages: [] };
+  const [{ summary }] = excerpts;
   const middle = summary.operations[Math.floor(summary.operations.length / 2)] ?? 0;
   const first = Math.max(0, Math.min(summary.totals.operations - cap, middle - Math.floor(cap / 2)));
-  const named = new Set([
-    ...summary.operations,
-    ...(anomaly?.counterexample?.stations.slice(-200).map(({ operation }) => operation) ?? []),
-    ...(anomaly?.cycle?.map(({ from }) => from) ?? []),
-  ]);
+  const named = new Set(
+    excerpts.flatMap(({ summary, anomaly }) => [
+      ...summary.operations,
+      ...(anomaly?.counterexample?.stations.slice(-200).map(({ operation }) => operation) ?? []),
+      ...(anomaly?.cycle?.map(({ from }) => from) ?? []),
+    ]),
+  );
   const kept = operations.filter(({ index }) => (index >= first && index < first + cap) || named.has(index));
   return { ...history, operations: kept, observations, messages: [] };
 }

@@ -178,16 +178,18 @@ export function sentence(text: string): string {
   return /[.!?…]$/.test(first) ? first : `${first}.`;
 }
 
-/** Shortens long lists of values to the part around their first difference. The counterexample has the full lists. */
+/** Shortens long lists to the part around their first difference, and a single one to its ends. The history has them in full. */
 function abridge(text: string): string {
   const long = /\[([^[\]]{40,})\]/g;
-  const lists = [...text.matchAll(long)].map(([, inside = '']) => inside.split(','));
+  // A list that is just short enough to stay whole still tells where a longer one differs.
+  const lists = [...text.matchAll(/\[([^[\]]{16,})\]/g)].map(([, inside = '']) => inside.split(','));
   const [first = [], ...others] = lists;
   const same = first.findIndex((item, position) => others.some((other) => other[position] !== item));
-  const shared = others.length === 0 ? 0 : same < 0 ? first.length : same;
+  const shared = same < 0 ? first.length : same;
   return text.replace(long, (whole, inside: string) => {
     const items = inside.split(',');
     if (items.length < 9) return whole;
+    if (others.length === 0) return `[${items.slice(0, 2)}, …, ${items.slice(-4)}] (${items.length} values)`;
     const from = Math.max(0, shared - 2);
     const shown = items.slice(from, from + 6);
     const rest = from + shown.length < items.length ? ', …' : '';

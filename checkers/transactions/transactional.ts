@@ -14,12 +14,14 @@ import {
   type Result,
   suggestModel,
 } from 'pitchpole/elle-ts';
+import { formatDuration } from '../../harness/core/measure/format.ts';
 import type { History, Json, Nanos } from '../../harness/core/model/types.ts';
-import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict.ts';
+import type { Anomaly, Checker, CycleStep, Verdict } from '../../harness/core/model/verdict.ts';
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { withProofs } from '../lib/with-proofs.ts';
 import { checkListLevels, checkRegisterLevels, type LevelResult } from './isolation-levels.ts';
+import { titleOf } from './plain-names.ts';
 import { serialLevels, serialOrder } from './serial-order.ts';
 import { appendsOf, registersOf, type TransactionWorkload } from './transactions.ts';
 
@@ -131,20 +133,31 @@ function describeTypes(types: readonly string[]): string {
 }
 
 function anomalyOf({ operations }: History, anomaly: Result['anomalies'][number]): Anomaly {
-  const { type, transactions, cycle, message } = anomaly;
+  const { type, transactions } = anomaly;
+  const cycle = anomaly.cycle?.map((step) => withReadableTimes(step, operations));
+  // The message of one of Adya's cycles only repeats its name and its steps.
+  const facts = cycle !== undefined && type.startsWith('G') ? cycleSentences(cycle) : anomaly.message;
   const times = transactions.map((index): Nanos => operations[index]?.returnedAt ?? Number.NEGATIVE_INFINITY);
   const at = Math.max(...times);
   return {
     name: type,
-    because: cycle === undefined ? message : `Dependency cycle of ${cycle.length} transactions. ${message}`,
+    because: `${titleOf(anomaly)}: ${facts}`,
     operations: transactions,
     ...evidenceOf(anomaly),
     ...(Number.isFinite(at) ? { at } : {}),
-    ...(cycle === undefined
-      ? {}
-      : { cycle: cycle.map(({ from, to, type: edge, because }) => ({ from, to, type: edge, because })) }),
+    ...defined({ cycle }),
   };
 }
+
+/** elle-ts does not know the unit of its times. */
+function withReadableTimes({ from, to, type, because }: CycleStep, operations: History['operations']): CycleStep {
+  const [completed, began] = [operations[from]?.returnedAt, operations[to]?.calledAt];
+  if (type !== 'realtime' || completed === undefined || began === undefined) return { from, to, type, because };
+  return { from, to, type, because: `T${from} completed ${formatDuration(began - completed)} before T${to} began` };
+}
+
+const cycleSentences = (cycle: readonly CycleStep[]): string =>
+  `${cycle.map(({ because }) => because).join('; ')}. No order of these ${cycle.length} transactions explains that.`;
 
 /** The keys and values on the edges of the cycle, or the key of an anomaly that is not a cycle. */
 function evidenceOf({ key, cycle = [] }: Result['anomalies'][number]): Pick<Anomaly, 'keys' | 'values'> {

@@ -28,6 +28,7 @@ import { MutantsPage } from './view/mutants-page.ts';
 import { Page } from './view/page.ts';
 import { Particulars } from './view/particulars.ts';
 import { ComparisonSection } from './view/proof/comparison.ts';
+import { FurtherEvidence } from './view/proof/further-evidence.ts';
 import { Stability } from './view/stability.ts';
 import { firstState, noActions } from './view/state.ts';
 
@@ -41,7 +42,7 @@ export function renderFinding(finding: Finding, suite: SuiteResult, isAbridged =
   const whole = isAbridged ? findingPage(finding, suite) : tracedPage(finding, suite, folder);
   const page = isAbridged ? { ...whole, flaws: whole.flaws.map(abridgedFlaw) } : whole;
   const body = html`<main class="static"><${Head} page=${page} /><${Chain} finding=${finding} />
-    <div id="page"><${Page} page=${page} state=${firstState(page)} actions=${noActions} slots=${{ Particulars, ComparisonSection, Stability }} /></div>
+    <div id="page"><${Page} page=${page} state=${firstState(page)} actions=${noActions} slots=${{ Particulars, ComparisonSection, FurtherEvidence, Stability }} /></div>
     <${Foot} page=${page} /></main>` as VNode;
   return document({
     title: `${statusGlyph(page.status)} ${page.id} ${statusLabel(page.status)}`,

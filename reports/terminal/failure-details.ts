@@ -20,8 +20,9 @@ import {
   violationCycle,
   violationOf,
 } from '../model.ts';
+import { outageLines } from '../outage.ts';
 import { outcomeColors, outcomeOf, statusGlyph, statusLabel, statusMeaning } from '../status.ts';
-import { cycleLines, visible } from '../text.ts';
+import { cycleLines, cycleText, visible } from '../text.ts';
 import { pointRemarks } from './points.ts';
 
 /** What failed and why, with the replay command and the path of the report. */
@@ -55,7 +56,7 @@ function blocksOf(finding: Finding, suite: SuiteResult): string[][] {
   const isViolated = violationOf(finding) !== undefined;
   const ofViolations = violations.map((entry, index) => {
     const isHeadline = index === 0 && isViolated && sweep === undefined;
-    const lines = isHeadline ? runDetails(finding, suite, repeatLines(entry)) : violationLines(entry, finding);
+    const lines = isHeadline ? runDetails(finding, suite, remarksOn(entry)) : violationLines(entry, finding);
     const shrinkage = shrinkageOf(entry, finding);
     if (shrinkage) lines.push(`shrunk  to ${shrinkage.size}, from:`, `        ${visible(shrinkage.original)}`);
     const heading = `${index + 1} of ${violations.length}: ${entry.anomaly.name}${entry.status === 'known' ? ' (a known failure)' : ''}`;
@@ -85,10 +86,16 @@ function otherScenarios(finding: Finding, violations: readonly ViolationEntry[])
 }
 
 function violationLines(entry: ViolationEntry, finding: Finding): string[] {
-  const { id, name, because, comparison, reproduction = [] } = entry.anomaly;
+  const { id, name, because, comparison, cycle, reproduction = [] } = entry.anomaly;
   const replay = replayLines(entry.replay, finding);
   if (entry.result.sweep === undefined)
-    return [entry.text, ...(entry.reproduction ?? []), ...repeatLines(entry), ...replay];
+    return [
+      entry.text,
+      ...(cycle ? [cycleText(cycle)] : []),
+      ...(entry.reproduction ?? []),
+      ...remarksOn(entry),
+      ...replay,
+    ];
   return [
     because,
     ...reproduction,
@@ -100,15 +107,20 @@ function violationLines(entry: ViolationEntry, finding: Finding): string[] {
   ].map(visible);
 }
 
+const remarksOn = (entry: ViolationEntry): string[] => [
+  ...(entry.reproduction === undefined ? outageLines(entry.run.history, entry.anomaly) : []),
+  ...repeatLines(entry),
+];
+
 const replayLines = (replay: string | undefined, { world }: Finding): string[] =>
   replay === undefined ? [] : [`${world === 'process' ? 'rerun ' : 'replay'}  ${visible(replay)}`];
 
-function runDetails(finding: Finding, suite: SuiteResult, repeats: readonly string[]): string[] {
+function runDetails(finding: Finding, suite: SuiteResult, remarks: readonly string[]): string[] {
   const shrunk = findingShrunk(finding);
   const isOfContract = finding.pattern.contract !== undefined && violationOf(finding) !== undefined;
   return [
     ...(isOfContract ? contractLines(finding, suite) : testLines(finding, suite)),
-    ...repeats,
+    ...remarks,
     ...replayLines(findingReplay(finding), finding),
     ...(shrunk === undefined ? [] : [`shrunk  to ${shrunk.size}:`, `        ${shrunk.replay}`]),
   ];

@@ -4,6 +4,7 @@ import { wasServed } from '../../harness/core/measure/stub-traffic.ts';
 import type { Call, Completion, History, Operation } from '../../harness/core/model/types.ts';
 import type { Anomaly } from '../../harness/core/model/verdict.ts';
 import { groupBy } from '../../harness/core/util/groups.ts';
+import { transactionText } from '../gist.ts';
 import { faultText, requestText } from '../text.ts';
 import { nodeLanes } from '../timeline/node-lanes.ts';
 import { chooseOperations } from './operations.ts';
@@ -45,12 +46,14 @@ export function entriesOf(history: History, anomaly: Anomaly): Entry[] {
     const isForStub = operation.action === 'call' || namesOf(operation).length > 0;
     const isSilent = noRequest !== undefined && !senders.has(operation) && isForStub;
     const action = calledFunctionOf(operation);
+    const transaction = transactionText(operation);
+    const outcome = transaction === undefined ? outcomeText(operation, subjects) : 'ok';
     return {
       kind: 'operation',
       ...intervalOf(operation, history),
-      text: requestText({ ...operation, action }),
+      text: transaction ?? requestText({ ...operation, action }),
       sort: action,
-      result: `${outcomeText(operation, subjects)}${isSilent ? `; ${noRequest}` : ''}`,
+      result: `${outcome}${isSilent ? `; ${noRequest}` : ''}`,
       outcome: operation.completion.type,
       operation,
       node: operation.node,

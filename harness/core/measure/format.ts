@@ -66,6 +66,7 @@ const plainNames: ReadonlyMap<string, string> = new Map([
 export const anomaliesTitle = (names: readonly string[]): string =>
   names
     .map((name) => plainNames.get(name) ?? name)
+    // Adya's names, such as `G-single`, are no words.
+    .map((name) => (name.startsWith('G') ? name : name.replaceAll('-', ' ')))
     .join(', ')
-    .replaceAll('-', ' ')
     .replace(/^./, (first) => first.toUpperCase());

@@ -57,7 +57,7 @@ export function suspectTimeOf(history: History, anomaly: Anomaly): Nanos {
 }
 
 /** Finds when the violation showed. For a lost write, that is the read which missed it, and for an outage its last request. */
-function seenAt({ operations, endedAt }: History, anomaly: Anomaly): Nanos {
+export function seenAt({ operations, endedAt }: History, anomaly: Anomaly): Nanos {
   const { at = endedAt, counterexample } = anomaly;
   if (counterexample !== undefined) return at;
   const proof = anomaly.operations.flatMap((index) => operations[index] ?? []);
@@ -96,7 +96,8 @@ function laterReads({ operations }: History, { name, at, operations: proof }: An
   ];
 }
 
-function nodeLines(history: History, time: Nanos, logs: readonly LogLine[]): string[] {
+/** Lists each node's state and last lines of log at a time, below a title. */
+export function nodeLines(history: History, time: Nanos, logs: readonly LogLine[]): string[] {
   const lines = history.header.nodes.flatMap((node) => {
     const state = stateText(history, node, time);
     const printed = logs.filter((line) => line.node === node && line.at <= time).slice(-maxLogLines);

@@ -70,7 +70,8 @@ function sectionsOf(props: ViewProps, flaw: FlawPage, position: number, isHeadli
   const traffic =
     flaw.traffic && html`<${TrafficPlot} traffic=${flaw.traffic} position=${position} width=${state.width} />`;
   if (main === undefined) return [traffic, picture, ...rest];
-  return [picture, isHeadline && unchanging(slots.Particulars, { page }), traffic, ...rest];
+  const others = unchanging(slots.FurtherEvidence, { state, flaw, position });
+  return [picture, isHeadline && unchanging(slots.Particulars, { page }), traffic, ...rest, others];
 }
 
 /** Hydration leaves the content of an element with inner HTML as it is, so the app needs no code for it. */

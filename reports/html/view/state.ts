@@ -31,10 +31,11 @@ export interface Actions {
   download(run: RunPage, page: FindingPage): void;
 }
 
-/** Components that only one side has. The first three never change, so the app keeps their markup. The others need JavaScript. */
+/** Components that only one side has. The first four never change, so the app keeps their markup. The others need JavaScript. */
 export interface Slots {
   readonly Particulars?: (props: { page: FindingPage }) => unknown;
   readonly ComparisonSection?: (props: { anomaly: Anomaly; isHeadline: boolean }) => unknown;
+  readonly FurtherEvidence?: (props: { state: ViewState; flaw: FlawPage; position: number }) => unknown;
   readonly Stability?: (props: { map: StabilityMap }) => unknown;
   readonly Plots?: (props: { run: RunPage; breakdown: Breakdown; width: number }) => unknown;
   readonly Timeline?: (props: {
@@ -91,3 +92,7 @@ export const anchorOf = (flaw: FlawPage, variant: Shown, index: number): string 
 
 /** The URL fragment of an entry: its comparison if it has one, or else its line in the list of findings. */
 export const entryAnchor = (name: string): string => `finding-${encodeURIComponent(name)}`;
+
+/** The URL fragment of the picture of an anomaly that is not the main one of the section at `position`. */
+export const pictureAnchor = (position: number, name: string): string =>
+  `picture-${position}-${name.replace(/[^\w-]/g, '-')}`;

@@ -134,12 +134,15 @@ const choice = <T extends string>(
       html`<button aria-pressed=${option === selected} onClick=${() => choose(option)}>${format(option)}</button>`,
   )}</span>` as VNode;
 
-function SummaryPicture({
-  state,
-  flaw,
-  position,
-  run,
-}: Pick<ViewProps, 'state'> & { flaw: FlawPage; position: number; run: RunPage }): VNode {
+interface PictureProps extends Pick<ViewProps, 'state'> {
+  readonly flaw: FlawPage;
+  readonly position: number;
+  readonly run: RunPage;
+  /** Set for each further picture of a run, which leaves the legend and the table to the first. */
+  readonly anchor?: string;
+}
+
+export function SummaryPicture({ state, flaw, position, run, anchor }: PictureProps): VNode {
   const { history, summary } = run;
   if (history === undefined || summary === undefined) {
     return html`<p>The history of this run was not kept. Replay it: <code>${run.replay}</code></p>` as VNode;
@@ -174,12 +177,12 @@ function SummaryPicture({
   return html`<div>
     <p class="quiet">Excerpt of the ${run.name}: ${shown}.${left}
       ${state.axis === 'order' ? ' In order, not to scale.' : ' To scale.'}</p>
-    <${Lanes} id=${`excerpt-${position}`} label=${`Timeline of the ${run.name}: ${shown}`} axis=${state.axis} width=${state.width}
+    <${Lanes} id=${`excerpt-${anchor ?? position}`} label=${`Timeline of the ${run.name}: ${shown}`} axis=${state.axis} width=${state.width}
       from=${from} to=${to} endedAt=${to} operations=${operations} wrong=${wrong} focus=${focusIn(run)} faults=${faults}
       nodes=${nodeLanes(withFewStalls(history, from, to))} moments=${moments} selected=${selected} hrefOf=${hrefOf} />
-    <${Key} hasLeaders=${history.observations.some(({ leads }) => leads !== undefined)} />
+    ${anchor === undefined && html`<${Key} hasLeaders=${history.observations.some(({ leads }) => leads !== undefined)} />`}
     ${
-      operations.length === 0
+      operations.length === 0 || anchor !== undefined
         ? null
         : html`<details class="list"><summary>Show as table (${plural(operations.length, 'operation')})</summary>
       <${OperationTable} flaw=${flaw} run=${run} operations=${operations} wrong=${wrong} selected=${state.selected} />

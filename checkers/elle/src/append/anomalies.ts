@@ -3,7 +3,7 @@
 // longest one is checked by its length alone.
 
 import type { Findings } from '../result.ts';
-import type { Anomaly, Transaction, Value } from '../types.ts';
+import type { Anomaly, AppendOp, Transaction, Value } from '../types.ts';
 import type { Versions } from '../versions.ts';
 import { type AppendIndex, failed, ok } from './indexing.ts';
 
@@ -24,11 +24,20 @@ export function appendAnomalies(index: AppendIndex, versions: Versions, transact
 function internalReads({ internal }: AppendIndex, transactions: History, found: Findings): void {
   for (const { transaction, op } of internal) {
     found.add('internal', () => {
-      const [, key, list] = transactions[transaction]!.ops[op] as readonly [string, string | number, unknown];
-      const message = `T${transaction} read ${show(list ?? [])} from ${show(key)}, which contradicts its own earlier operations on that key.`;
+      const ops = transactions[transaction]!.ops as readonly AppendOp[];
+      const [, key, list] = ops[op]!;
+      const expected = expectedAfter(ops.slice(0, op).filter((earlier) => earlier[1] === key));
+      const message = `T${transaction} read ${show(list ?? [])} from ${show(key)}, which contradicts its own earlier operations on that key: it should ${expected}.`;
       return { type: 'internal', transactions: [transaction], key, message };
     });
   }
+}
+
+/** Says what a read must return after these operations of its transaction on its key. */
+function expectedAfter(earlier: readonly AppendOp[]): string {
+  const lastRead = earlier.findLastIndex(([f]) => f === 'r');
+  const values = earlier.slice(Math.max(0, lastRead)).flatMap(([, , value]) => value ?? []);
+  return lastRead < 0 ? `end with ${values.map(show).join(', ')}` : `be ${show(values)}`;
 }
 
 function futureReads(

@@ -2,7 +2,7 @@
 // is a garbage read, although Elle treats it as an initial state. Use `initialValue` to declare one.
 import { failed, ok } from '../append/indexing.ts';
 import type { Findings } from '../result.ts';
-import type { Transaction } from '../types.ts';
+import type { RegisterOp, Transaction } from '../types.ts';
 import type { RegisterIndex } from './indexing.ts';
 import type { VersionOrder } from './versions.ts';
 
@@ -25,8 +25,10 @@ function internalReads(
 ): void {
   for (const { transaction, op } of internal) {
     found.add('internal', () => {
-      const [, key, value] = transactions[transaction]!.ops[op] as readonly [string, string | number, unknown];
-      const message = `T${transaction} read ${show(key)} = ${show(value)}, which contradicts its own earlier operations on that key.`;
+      const ops = transactions[transaction]!.ops as readonly RegisterOp[];
+      const [, key, value] = ops[op]!;
+      const [, , expected] = ops.slice(0, op).findLast((earlier) => earlier[1] === key)!;
+      const message = `T${transaction} read ${show(key)} = ${show(value)}, which contradicts its own earlier operations on that key: it should be ${show(expected)}.`;
       return { type: 'internal', transactions: [transaction], key, message };
     });
   }

@@ -5,7 +5,7 @@ import type { VNode } from 'preact';
 import { formatCount } from '../../../../harness/core/measure/format.ts';
 import type { Operation } from '../../../../harness/core/model/types.ts';
 import type { Anomaly, Counterexample } from '../../../../harness/core/model/verdict.ts';
-import type { Focus } from '../../../gist.ts';
+import { type Focus, transactionText } from '../../../gist.ts';
 import { operationsByIndex, type RunPage } from '../../../run-page.ts';
 import { withLast } from '../../../summary.ts';
 import { plural, requestText, resultText, timestampText, visible } from '../../../text.ts';
@@ -15,23 +15,26 @@ import { Cycle } from './cycle.ts';
 /** The number of final steps that are shown expanded. */
 const shownSteps = 6;
 
-export function CounterexampleSection({ run }: { run: RunPage }): VNode | null {
+/** @param picture the excerpt of an anomaly that the page has not drawn yet */
+export function CounterexampleSection({ run, picture }: { run: RunPage; picture?: VNode }): VNode | null {
   const { anomaly } = run;
   if (anomaly === undefined) return null;
   const { counterexample, cycle } = anomaly;
   // A plain list of the evidence would only repeat the waterfall.
-  if (run.waterfall !== undefined && (counterexample ?? cycle) === undefined) return null;
+  const isListed = run.waterfall === undefined;
+  if (!isListed && (counterexample ?? cycle ?? picture) === undefined) return null;
   const byIndex = operationsByIndex(run.history);
   const line = (index: number): VNode => operationLine(byIndex, index);
   return html`<section class="counterexample">
     <h3>${cycle !== undefined ? 'Cycle' : counterexample === undefined ? 'Evidence' : 'Counterexample'}: ${anomaly.name}</h3>
     <p>${anomaly.because}</p>
+    ${picture}
     ${run.cause === undefined ? null : html`<p><strong>Cause:</strong> ${run.cause.because}${run.cause.at === undefined ? '' : ` (${run.cause.name}, ${timestampText(run.cause.at)})`}</p>`}
     ${
       cycle !== undefined
         ? html`<${Cycle} steps=${cycle} line=${line} />`
         : counterexample === undefined
-          ? html`<${EvidenceList} anomaly=${anomaly} focus=${focusIn(run)} byIndex=${byIndex} />`
+          ? isListed && html`<${EvidenceList} anomaly=${anomaly} focus=${focusIn(run)} byIndex=${byIndex} />`
           : html`<${Steps} counterexample=${counterexample} byIndex=${byIndex} />`
     }
   </section>` as VNode;
@@ -42,7 +45,9 @@ type ByIndex = ReadonlyMap<number, Operation>;
 const operationLine = (byIndex: ByIndex, index: number, result?: string): VNode => {
   const operation = byIndex.get(index);
   if (operation === undefined) return html`<span class="mono">#${index} (not included in this page)</span>` as VNode;
-  return html`<span><span class="mono">#${index} ${requestText(operation)} <b>${result ?? resultText(operation, 60)}</b></span>
+  const text =
+    transactionText(operation) ?? html`${requestText(operation)} <b>${result ?? resultText(operation, 60)}</b>`;
+  return html`<span><span class="mono">#${index} ${text}</span>
     <span class="quiet"> client ${operation.process} at ${operation.node}, ${timestampText(operation.calledAt)} to ${operation.returnedAt === undefined ? '(open)' : timestampText(operation.returnedAt)}</span></span>` as VNode;
 };
 

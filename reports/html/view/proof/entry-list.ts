@@ -3,7 +3,7 @@ import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import type { ListedEntry } from '../../../finding-page.ts';
 import { withCode } from '../code.ts';
-import { entryAnchor } from '../state.ts';
+import { entryAnchor, pictureAnchor } from '../state.ts';
 
 /** More would fill a laptop's first screen. */
 const maxOpen = 6;
@@ -16,10 +16,14 @@ export function entryList(title: string, entries: readonly ListedEntry[], replay
     ${more.length > 0 && html`<details><summary>${more.length} more</summary><ol start=${maxOpen + 1}>${more}</ol></details>`}</div>` as VNode;
 }
 
-function itemOf({ name = '', status, text, replay, hasComparison }: ListedEntry, shown: string | undefined): unknown {
+function itemOf(
+  { name = '', status, text, replay, hasComparison, drawnAs }: ListedEntry,
+  shown: string | undefined,
+): unknown {
   const anchor = entryAnchor(name);
   const description = html`${status === 'known' && ' (a known failure)'}: ${withCode(text)}`;
   if (hasComparison) return html`<li><a href=${`#${anchor}`}><b>${name}</b></a>${description}</li>`;
-  return html`<li id=${anchor}><b>${name}</b>${description}
+  const title = html`<b>${name}</b>`;
+  return html`<li id=${anchor}>${drawnAs === undefined ? title : html`<a href=${`#${pictureAnchor(0, drawnAs)}`}>${title}</a>`}${description}
     ${replay !== shown && html`<details><summary>Replay</summary><code>${replay}</code></details>`}</li>`;
 }

@@ -1,0 +1,15 @@
+/** The failed requests of an outage do not tell its cause, but the states of the nodes often do. */
+
+import type { History } from '../harness/core/model/types.ts';
+import type { Anomaly } from '../harness/core/model/verdict.ts';
+import { nodeLines, seenAt } from '../harness/core/search/reproduction.ts';
+import { visible } from './text.ts';
+
+export const isOutage = ({ name }: Anomaly): boolean => name === 'unavailable' || name === 'no-recovery';
+
+/** Lists each node's state during an outage, below a title. Empty for other anomalies, and if its steps have the states already. */
+export function outageLines(history: History | undefined, anomaly: Anomaly | undefined): string[] {
+  if (history === undefined || anomaly === undefined) return [];
+  if (!isOutage(anomaly) || anomaly.reproduction !== undefined) return [];
+  return nodeLines(history, seenAt(history, anomaly), []).map(visible);
+}
