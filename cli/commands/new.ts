@@ -7,7 +7,7 @@ import { findConfig } from '../../controller/options/config.ts';
 import * as read from '../../controller/options/values.ts';
 import { refuseForeign } from '../../controller/results/own-files.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
-import { fromCompose, fromImage } from '../scaffold/containers.ts';
+import { fromCompose, fromImage, serversIn } from '../scaffold/containers.ts';
 import {
   type ModuleTemplate,
   moduleConfigText,
@@ -15,6 +15,7 @@ import {
   moduleTemplates,
   moduleText,
 } from '../scaffold/modules.ts';
+import { commonProtocolOf, fromSqlImage, isProtocol, type Protocol, sqlTemplate } from '../scaffold/sql.ts';
 import { storeTemplates } from '../scaffold/stores.ts';
 import { configText, guessedPromises, type Template, workloadTemplates } from '../scaffold/templates.ts';
 
@@ -66,8 +67,10 @@ export async function create(context: Context, name: string, flags: Flags): Prom
     const ofModule = moduleTemplates.get(mechanism);
     if (ofModule !== undefined) return createModule(context, name, mechanism, ofModule);
   }
-  const template = mechanism === undefined ? workloadTemplate(workload) : await contractTemplate(mechanism);
   const port = flags.port === undefined ? undefined : read.wholeNumber(1, 65_535)(flags.port, '--port');
+  const protocol = protocolOf(context, name, flags, port);
+  if (protocol !== undefined) return createSql(context, name, flags, protocol, port);
+  const template = mechanism === undefined ? workloadTemplate(workload) : await contractTemplate(mechanism);
   const containers =
     compose === undefined
       ? fromImage(image ?? name, read.wholeNumber(1, 99)(nodes ?? `${template.nodes ?? 1}`, '--nodes'), port)
@@ -79,6 +82,26 @@ export async function create(context: Context, name: string, flags: Flags): Prom
       ? `So far it only checks that ${containers.clientNode} recovers. Add your own actions and invariants, then run:`
       : `Adapt its requests${mechanism === undefined ? '' : ' and promises'} to ${name}, then run:`;
   context.stdout.write(`Created ${configFile}. ${advice}\n${howToRun}\n`);
+  return 0;
+}
+
+/** Returns the protocol of a SQL database: the one in `--implements`, or else the one that all containers speak. */
+function protocolOf(context: Context, name: string, flags: Flags, port?: number): Protocol | undefined {
+  const { implements: mechanism, workload, compose, image = name } = flags;
+  if (mechanism !== undefined) return isProtocol(mechanism) ? mechanism : undefined;
+  if (workload !== undefined && workload !== 'txn-list-append') return undefined;
+  if (compose !== undefined) return commonProtocolOf(serversIn(context, [compose].flat()));
+  return commonProtocolOf([{ image, ports: port === undefined ? [] : [port] }]);
+}
+
+function createSql(context: Context, name: string, flags: Flags, protocol: Protocol, port?: number): number {
+  const { image = name, compose, nodes } = flags;
+  const containers =
+    compose === undefined
+      ? fromSqlImage(protocol, image, read.wholeNumber(1, 99)(nodes ?? '1', '--nodes'), port)
+      : fromCompose(context, { files: [compose].flat() }, nodes?.split(','), port, protocol);
+  writeConfig(context, configText(name, sqlTemplate(protocol), containers));
+  context.stdout.write(`Created ${configFile}. Choose its \`isolation\` and \`consistency\`, then run:\n${howToRun}\n`);
   return 0;
 }
 
@@ -111,7 +134,7 @@ function workloadTemplate(workload: string): Template {
   if (template === undefined) {
     throw usageError(
       `There is no template for the workload \`${workload}\`.`,
-      `Use one of ${[...workloadTemplates.keys()].join(', ')}. With \`actions\`, you write your own requests and invariants. For another built-in workload, start from \`register\` and implement the actions that docs/reference/workloads.md lists.`,
+      `Use one of ${[...workloadTemplates.keys()].join(', ')}. With \`actions\`, you write your own requests and invariants. For SQL transactions, use --implements postgres or mysql. For another built-in workload, start from \`register\` and implement the actions that docs/reference/workloads.md lists.`,
     );
   }
   return template;
@@ -124,7 +147,12 @@ async function contractTemplate(mechanism: string): Promise<Template> {
   const { functionNameOf } = await import('../../workloads/contracts/parts/definition.ts');
   const skeleton = contracts.get(mechanism)?.skeleton;
   if (skeleton === undefined)
-    throw read.noSuch('contract for the mechanism', mechanism, [...contracts.keys(), ...storeTemplates.keys()]);
+    throw read.noSuch('contract for the mechanism', mechanism, [
+      ...contracts.keys(),
+      ...storeTemplates.keys(),
+      'postgres',
+      'mysql',
+    ]);
   return {
     imports: [functionNameOf(mechanism)],
     nodes: skeleton.nodes,

@@ -71,7 +71,7 @@ export const testCommands: Commands = {
       ),
       option(
         '--implements <mechanism>',
-        "Test the service against this mechanism's failure patterns, such as consensus, lock or rate-limit. For a plain store, give key-value or queue",
+        "Test the service against this mechanism's failure patterns, such as consensus, lock or rate-limit. For a plain store, give key-value or queue, and for SQL transactions postgres or mysql",
       ).argParser((mechanism, earlier?: string) => (earlier === undefined ? mechanism : `${earlier},${mechanism}`)),
       option(
         '--workload <name>',
@@ -81,6 +81,7 @@ export const testCommands: Commands = {
     examples: [
       'pitchpole new kv --implements consensus',
       'pitchpole new limiter --implements rate-limit',
+      'pitchpole new db --implements postgres --image postgres:17',
       'pitchpole new shop --compose compose.yaml',
       'pitchpole new store --image registry.example/store:1.4 --nodes 3',
       'pitchpole new shop --compose compose.yaml --compose compose.test.yaml --nodes api,db',

@@ -3,6 +3,7 @@
 import { basename, relative, resolve } from 'node:path';
 import type { Context } from '../../controller/context.ts';
 import { noSuch } from '../../controller/options/values.ts';
+import type { SystemContainer } from '../../harness/core/model/stack/container.ts';
 import { HarnessError, messageWithHint } from '../../harness/core/util/errors.ts';
 import type { Endpoint, Published } from '../../harness/record/capture/exchange.ts';
 import { publishedBy } from '../../harness/record/capture/ports.ts';
@@ -18,11 +19,13 @@ import {
   guessEntryPoint,
   healthUrlOf,
 } from './entry-point.ts';
+import { type Protocol, sqlEntryPoint } from './sql.ts';
 import { type ContainerSection, quoted } from './templates.ts';
 
 export const fromImage = (image: string, nodes: number, port = defaultPort): ContainerSection => ({
   imports: [],
   clientNode: 'n1',
+  isCluster: nodes > 1,
   path: '/',
   ...(nodes === 1 && {
     shortLines: [`container: () => ({ image: ${quoted(image)}, ports: [${port}], dataFolder: '/data' }),`],
@@ -52,6 +55,7 @@ export function fromCompose(
   { files, ...options }: ComposeFiles,
   chosenNodes: readonly string[] | undefined,
   chosenPort: number | undefined,
+  protocol?: Protocol,
 ): ComposeSection {
   const paths = files.map((file) => resolve(folder, file));
   const project = composeFile(paths, options);
@@ -69,8 +73,7 @@ export function fromCompose(
     chosenNodes !== undefined || all.every(looksLikeTask) ? [] : all.filter(looksLikeTask).map(({ name }) => name);
   const nodes = chosenNodes ?? services.filter((name) => described[name]?.isJob !== true && !tasks.includes(name));
   const candidates = all.filter(({ name }) => nodes.includes(name));
-  const { clients, port, remark } =
-    chosenPort === undefined ? guessEntryPoint(candidates) : entryPointOn(chosenPort, candidates);
+  const { clients, port, remark } = entryPointOf(candidates, chosenPort, protocol);
   const remarks = [
     ...new Set(all.flatMap(({ notices = [] }) => notices)),
     ...all.flatMap(mountWarnings),
@@ -100,12 +103,25 @@ export function fromCompose(
       clientNodes: clients.map(({ name }) => name),
     },
     clientNode,
+    isCluster: clients.flatMap(({ name }) => project.replicas(name)).length > 1,
     path: health?.port === port ? health.path : '/',
     application: { service: clientNode, port },
     published: publishedBy(project),
     lines: linesWith([]),
     linesWith,
   };
+}
+
+function entryPointOf(candidates: readonly Candidate[], port?: number, protocol?: Protocol): EntryPoint {
+  if (port !== undefined) return entryPointOn(port, candidates);
+  return protocol === undefined ? guessEntryPoint(candidates) : sqlEntryPoint(protocol, candidates);
+}
+
+/** The long-running containers of a Compose project, one for each service. */
+export function serversIn({ folder }: Context, files: readonly string[]): SystemContainer[] {
+  const project = composeFile(files.map((file) => resolve(folder, file)));
+  const servers = Object.entries(project.describe()).filter(([, { isJob }]) => !isJob);
+  return servers.map(([name]) => project.container(project.replicas(name)[0] ?? name, [], {}));
 }
 
 export const serviceNameFor = (folder: string): string =>

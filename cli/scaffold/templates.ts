@@ -8,6 +8,8 @@ export interface ContainerSection {
   readonly shortLines?: readonly string[];
   /** One of the services that take requests. */
   readonly clientNode: string;
+  /** Several nodes take requests. */
+  readonly isCluster?: boolean;
   /** An HTTP path that it probably serves. */
   readonly path: string;
 }

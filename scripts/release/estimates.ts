@@ -30,6 +30,7 @@ const seconds: Readonly<Record<string, number>> = {
   'guides/test-a-cluster': 600,
   'guides/test-a-mechanism': 200,
   'guides/test-a-store': 90,
+  'guides/test-transactions': 200,
   'guides/test-an-application': 120,
   'guides/test-your-own-system': 110,
 

@@ -120,7 +120,7 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
   ],
 
   'check-a-history.md': [
-    { command: 'npx pitchpole check history.edn', exit: 1, shows: /^invalid +history\.edn .*G2-item \(write-skew\)/ },
+    { command: 'npx pitchpole check history.edn', exit: 1, shows: /^invalid +history\.edn .*Write skew \(G2-item\)/ },
     {
       command: 'npx pitchpole check history.edn --consistency snapshot-isolation',
       shows: /^valid +history\.edn .*snapshot-isolation, though not repeatable-read/,
@@ -322,6 +322,15 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     { command: 'npx pitchpole run db/crash-states', exit: 1, shows: /on XFS.*not durable.*finding power\/rename:log/s },
     { command: 'docker build -t db .' },
     { command: 'npx pitchpole run db/crash-states', shows: /PASS.* states tried/ },
+  ],
+  'test-transactions.md': [
+    {
+      command: 'npx pitchpole new db --implements mysql --image mariadb:10.11',
+      after: 'test $(wc -l < pitchpole.config.ts) -le 20',
+    },
+    { command: 'npx pitchpole run db/none', exit: 1, shows: /Lost update/ },
+    { command: 'npx pitchpole run db/none', ...passes('db/none') },
+    { command: 'npx pitchpole run db/generated', shows: /db\/generated +PASS/ },
   ],
   'test-a-cluster.md': [
     { command: 'cp node_modules/pitchpole/examples/etcd/* .' },
