@@ -1,13 +1,14 @@
 // Three copies of a log, with a key-value store on top. n1 always leads, and each node serves reads from its own copy.
 // ON_DAMAGE says what a node does at its start: it `repairs` its copy from the others, `exits` or `hangs` on a bad checksum, or
-// `ignores` what it has lost.
+// `ignores` what it has lost. ON_LEAVE says what a follower does when it is removed: it `refuses` requests, also after a
+// `lost-answer`, or it `exits`, or it `forgets` its records.
 import { createHash } from 'node:crypto';
 import { appendFileSync, mkdirSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const { ON_DAMAGE } = process.env;
+const { ON_DAMAGE, ON_LEAVE } = process.env;
 const file = '/data/records';
 const leads = hostname() === 'n1';
 const followers = ['n2', 'n3'];
@@ -42,9 +43,21 @@ function perform(action, input) {
   return records.length - 1;
 }
 
+function setMembership(isMember) {
+  if (leads) return isMember;
+  isReady = isMember;
+  if (isMember) return true;
+  if (ON_LEAVE === 'lost-answer') throw new Error('the answer is lost');
+  if (ON_LEAVE === 'exits') setTimeout(() => process.exit(0), 10);
+  if (ON_LEAVE === 'forgets') records.fill(undefined);
+  return true;
+}
+
 async function answer(url) {
   const [, action, input] = url.split('/');
   if (action === 'status') return { leads };
+  if (action === 'leave' || action === 'join') return ask(input, `/member/${action === 'join'}`);
+  if (action === 'member') return setMembership(input === 'true');
   if (action === 'since' && (isReady || !leads)) return since(input);
   if (!isReady) throw new Error('not ready');
   if (leads) {

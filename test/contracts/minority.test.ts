@@ -1,52 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { consensus, log, type QuorumOptions, quorum } from '../../api/index.ts';
-import { defineService } from '../../api/wrappers.ts';
 import type { RunResult } from '../../harness/core/model/finding.ts';
 import type { Role, Round } from '../../harness/core/search/round.ts';
 import { itemAt } from '../../harness/core/util/asserted.ts';
 import type { Contract } from '../../harness/service/contracts/contract.ts';
-import { whyInconclusive } from '../../harness/suite/results/conclude.ts';
-import { runsOf } from './simulated.ts';
-
-const both = { survives: 'kill', toleratesDamagedMinority: true, toleratesWipedMinority: true } as const;
-const client: QuorumOptions['client'] = {
-  write: ({ key, input, post }) => post(`/append/${key}=${input}`),
-  read: ({ key, get }) => get(`/read/${key}`),
-};
-const sizes = { replicas: 3, readQuorum: 2, writeQuorum: 2 };
-const contracts = {
-  consensus: (changes = {}) => consensus({ ...both, electionTimeout: '500ms', client, ...changes }),
-  quorum: (changes = {}) => quorum({ ...both, ...sizes, consistency: 'read-after-write', client, ...changes }),
-  log: (changes = {}) =>
-    log({
-      ...both,
-      failsOver: true,
-      client: {
-        append: ({ input, post }) => post(`/append/${input}`),
-        poll: ({ input, get }) => get(`/poll/${input}`),
-      },
-      ...changes,
-    }),
-};
-
-const serviceOf = (contract: Contract, onDamage = 'repairs', nodes = 3) =>
-  defineService({
-    name: 'copies',
-    nodes,
-    container: () => ({
-      image: 'node:lts-slim',
-      command: ['node', '/app/minority.mjs'],
-      mounts: [{ from: new URL('.', import.meta.url), to: '/app' }],
-      environment: { ON_DAMAGE: onDamage },
-      ports: [80],
-      dataFolder: '/data',
-    }),
-    programs: {},
-    inspect: '/status',
-    leads: (state) => state.leads === true && { term: 1 },
-    scenario: { recoverWithin: '5s' },
-    implements: contract,
-  });
+import { contracts, serviceOf } from './minority.fixture.ts';
+import { problemsOf, runsOf } from './simulated.ts';
 
 /** Plays one round for each of the nemeses. */
 async function play(contract: Contract, onDamage: string, role: Role, ...nemeses: string[]): Promise<RunResult> {
@@ -62,8 +20,6 @@ async function play(contract: Contract, onDamage: string, role: Role, ...nemeses
   return itemAt(await runsOf(serviceOf(contract, onDamage), 'generated', 1, { rounds, isTrial: true }), 0).run;
 }
 
-const problemsOf = (run: RunResult): readonly string[] =>
-  run.valid === 'unknown' ? [whyInconclusive(run)] : run.anomalies;
 const summaryOf = ({ verdicts }: RunResult): string => verdicts.map(({ summary }) => summary).join('\n');
 
 describe.each(Object.entries(contracts))('a damaged or wiped minority of `%s`', (_, contract) => {

@@ -11,11 +11,11 @@ import { combine } from '../../targets/built-ins.ts';
 /** The anomalies of each scenario, or why it was inconclusive. @param scenario Default: all. */
 export async function problemsIn(target: Target, scenario?: string, seed = 1): Promise<string[]> {
   const runs = await runsOf(target, scenario, seed);
-  return runs.flatMap(({ scenario: name, run }) => {
-    const found = run.valid === 'unknown' ? [whyInconclusive(run)] : run.anomalies;
-    return found.map((problem) => `${name}: ${problem}`);
-  });
+  return runs.flatMap(({ scenario: name, run }) => problemsOf(run).map((problem) => `${name}: ${problem}`));
 }
+
+export const problemsOf = (run: RunResult): readonly string[] =>
+  run.valid === 'unknown' ? [whyInconclusive(run)] : run.anomalies;
 
 interface ScenarioRun {
   readonly scenario: string;

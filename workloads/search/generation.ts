@@ -67,6 +67,8 @@ export interface Replicas {
   readonly damages?: readonly string[];
   /** Clauses on the faults that were left out, because no promise covers them. */
   readonly unpromised?: readonly string[];
+  /** A partition among the single `faults` lasts at least this long under load, so that both sides notice it. Default: 0. */
+  readonly shortestPartition?: Nanos;
   /** Whether a majority of them elects one as its leader. */
   readonly electsLeader: boolean;
   /** Sends new writes that these nodes could serve without the others, at most one to each. */

@@ -9,6 +9,7 @@ import type { ContractDefinition, FunctionRule, Given } from '../parts/definitio
 import { stubsOf } from '../parts/dependency.ts';
 import { namesIn } from '../parts/keys.ts';
 import { survivesPowerLoss } from '../parts/promises.ts';
+import { failoverNeeds } from '../parts/replicas/failover.ts';
 import { padded, unpadded } from '../parts/rows/padding.ts';
 import { generatedPattern } from '../parts/search.ts';
 import { nodesNamed, requireNeeds } from '../parts/validation.ts';
@@ -16,6 +17,7 @@ import { cards } from './cards.ts';
 import { generated } from './generated.ts';
 import { model } from './model.ts';
 import { type EventsOptions, type Promises, promises } from './options.ts';
+import { recoverQueue } from './scenarios/queue.ts';
 import { recover } from './scenarios/scenario.ts';
 import { acknowledgementLost, eventDelayed, eventLoss } from './scenarios/scripts.ts';
 import { store } from './store.ts';
@@ -26,7 +28,7 @@ import { store } from './store.ts';
  *
  * Always checked: `delivery` and `deliversWithin`. Losses, repeats and reordering that the promises allow are counted. With `dependency`,
  * a consumer is killed exactly while it handles an event. Without it, consumers are killed under load, which may miss a short gap.
- * The broker gets faults only if it is in `nodes`, and its failover is not tested.
+ * The broker gets faults only if it is in `nodes`, and its failover is tested only with `failsOver`.
  *
  * @example
  * events({
@@ -70,7 +72,7 @@ export const definition: ContractDefinition<Promises> = {
   timeout: () => seconds(3),
   validate,
   model,
-  recover,
+  recover: (controls, given) => (given.has('take') ? recoverQueue : recover)(controls, given),
   store,
   patterns: [
     { ...cards.eventLoss, symptoms: ['lost-event'], scenarios: eventLoss },
@@ -86,6 +88,7 @@ implements: events({
   delivery: 'at-least-once', // or 'at-most-once' or 'exactly-once'
   deliversWithin: '5s', // including a redelivery
   survives: 'kill', // or 'power-loss', or 'nothing'
+  // failsOver: true, // if the broker is replicated
   // ordered: true,
   // skipsPoison: true,
   client: {
@@ -99,7 +102,7 @@ implements: events({
 };
 
 function validate(given: Given<Promises>): void {
-  requireNeeds('events', given, { repairsTornWrites: [survivesPowerLoss] });
+  requireNeeds<Promises>('events', given, { ...failoverNeeds, repairsTornWrites: [survivesPowerLoss] });
   if (given.has('take')) validateQueue(given);
   else validateConsumers(given);
 }

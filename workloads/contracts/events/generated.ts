@@ -1,11 +1,17 @@
 import { seconds } from '../../../harness/core/model/define.ts';
-import type { JsonObject } from '../../../harness/core/model/types.ts';
+import type { JsonObject, NodeId, Operation } from '../../../harness/core/model/types.ts';
 import { turnsOn } from '../../search/draws.ts';
 import { type FaultChoice, survivedCrashes } from '../../search/faults.ts';
+import type { Generation } from '../../search/generation.ts';
+import { nodeOfClient } from '../../search/load.ts';
+import type { ScenarioDefinition } from '../parts/definition.ts';
 import { degrade } from '../parts/dependency.ts';
 import { backendsOf, eventRateOf, pipelineFaults, pipelineNemeses, takeDown } from '../parts/pipeline.ts';
+import { failoverNemeses, failoverOf, replicasAmong, withFailoverHint } from '../parts/replicas/failover.ts';
 import { generate } from '../parts/search.ts';
+import type { Promises } from './options.ts';
 import { killWithEvents } from './scenarios/faults.ts';
+import { queuePlan } from './scenarios/queue.ts';
 import { type Bus, keys, scenario } from './scenarios/scenario.ts';
 import { finish, replayOrGiveUp } from './scenarios/scripts.ts';
 
@@ -17,12 +23,16 @@ const backlogInterval = seconds(1);
 /** With longer faults, a run would have too few of them. */
 const longestReaction = seconds(3);
 
-export const generated = scenario({
+const withConsumers = scenario({
   name: 'generated',
   about:
-    'Thousands of events if the consumers keep up, on most seeds with hot keys. The consumers, their links, the stub and each other service fail at random, also for long or with silence afterwards. A replay or a wipe may end the run.',
+    'Thousands of events meet drawn faults, also long ones or with silence afterwards. With `consumers`, those, their links, the stub and each other service fail, and a replay or a wipe may end the run. With `failsOver`, the replicas get long partitions, overlapping outages and delayed messages.',
   rounds: 0,
-  nemeses: (promises) => [...pipelineNemeses(promises), 'crash-point', ...(promises.rebuilds ? ['wipe'] : [])],
+  nemeses: (promises) => [
+    ...pipelineNemeses(promises),
+    ...(promises.failsOver ? failoverNemeses(promises) : ['crash-point']),
+    ...(promises.rebuilds ? ['wipe'] : []),
+  ],
   async steps(bus) {
     const { random, promises, consumers } = bus;
     const hasHotKeys = turnsOn(random);
@@ -34,9 +44,10 @@ export const generated = scenario({
     }
     if (bus.has('poison') && turnsOn(random)) await bus.publish('k1', bus.newId(), 'poison');
     const throttle = createThrottle(bus);
-    const proof = await generate(bus, {
-      async operate() {
-        const event = await bus.publish(nextKey());
+    const generation: Generation = {
+      async operate(client, route) {
+        const node = route?.node ?? nodeOfClient(bus.clientNodes, client);
+        const event = await bus.publish(promises.failsOver ? keyAt(bus, node, nextKey()) : nextKey());
         await throttle.wait();
         return event;
       },
@@ -54,11 +65,41 @@ export const generated = scenario({
         await bus.drain();
         throttle.reset();
       },
-    });
+    };
+    const searched = await generate(bus, promises.failsOver ? withReplicas(bus, generation) : generation);
     await finish(bus);
-    return `${proof}${await resetConsumers(bus)}`;
+    const proof = `${searched}${await resetConsumers(bus)}`;
+    return bus.cluster.nodes.length > 1 && promises.failsOver === undefined ? withFailoverHint(bus, proof) : proof;
   },
 });
+
+export const generated: ScenarioDefinition<Promises> = {
+  ...withConsumers,
+  needs: [
+    {
+      text: '`consumers`, or several nodes and the promise `failsOver`',
+      isMet: ({ promises }) => promises.consumers !== undefined || promises.failsOver === true,
+    },
+  ],
+  plan: (given) => (given.has('take') ? queuePlan(given) : withConsumers.plan(given)),
+};
+
+function withReplicas(bus: Bus, generation: Generation): Generation {
+  const { cluster, clientNodes, consumers, promises } = bus;
+  const others = cluster.nodes.filter((node) => !consumers.includes(node));
+  const nodes = replicasAmong(others.length > 1 ? others : cluster.nodes, clientNodes);
+  const publish = (node: NodeId): Promise<Operation> => bus.publish(keyAt(bus, node, 'k1'));
+  const failover = failoverOf(bus, promises, { nodes, write: publish, probe: publish });
+  // These faults need a broker that works, but the last round may have ended with an election.
+  const whenServing = generation.faults.map((choice) => ({ ...choice, inject: () => bus.drain().then(choice.inject) }));
+  return { ...generation, ...failover, faults: [...failover.faults, ...whenServing], backends: [] };
+}
+
+/** Returns the first key from this one on whose producer is the node. */
+function keyAt(bus: Bus, node: NodeId, key: string): string {
+  const following = bus.clientNodes.map((_, step) => `k${Number(key.slice(1)) + step}`);
+  return following.find((other) => bus.producerOf(other) === node) ?? key;
+}
 
 function createThrottle({ now, sleep, look }: Bus) {
   // Events from before this time may be lost for good, if the promise allows that.

@@ -34,11 +34,12 @@ import { limit, type Measurement, transitMargin } from '../parts/limits.ts';
 import { isPoisoning, whyStopped } from '../parts/pipeline.ts';
 import type { Promises } from './options.ts';
 import { ledgerOf, resetsOf, type Setup, setupOf, warmUpKey } from './rules/ledger.ts';
+import { takesAtReplicas } from './rules/takes.ts';
 
-export const model = (given: Given<Promises>): Checker[] => [
-  keepsDelivery(setupOf(given)),
-  deliversInTime(setupOf(given)),
-];
+export const model = (given: Given<Promises>): Checker[] =>
+  given.has('take')
+    ? [takesAtReplicas(setupOf(given))]
+    : [keepsDelivery(setupOf(given)), deliversInTime(setupOf(given))];
 
 const name = 'delivery';
 

@@ -14,7 +14,7 @@ export interface EventsOptions extends WithHooks<EventsHooks>, WithDisk, Stated<
 interface EventsClient extends WithSession {
   /** Publishes an event about `key`. `input` is its ID, such as `event0001`. Late in a long run, it has nine digits. `text` is the ID with up to 40 KB of padding. */
   publish(call: ContractCall<string> & { readonly text: string }): Promise<unknown>;
-  /** For a queue without `consumers`: removes the next event and returns its ID or text, or null if there is none. Only `crash-states` tests such a queue. */
+  /** For a queue without `consumers`: removes the next event and returns its ID or text, or null if there is none. On one node, `crash-states` tests such a queue, and with `failsOver`, `generated` does. */
   take?(call: ContractCall): Promise<string | null | undefined>;
   /** Returns one item for each effect of all consumers, oldest first: the event's ID, or a row that contains it. Required without `dependency` or `take`. */
   effects?(call: ContractCall): Promise<readonly unknown[]>;
@@ -42,6 +42,10 @@ const fields = {
   deliversWithin: duration,
   /** What an acknowledged event survives on all nodes at once, including the broker: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
   survives,
+  /** `delivery` holds even if the broker's replicas are paused or cut off, with clients on both sides, or crash as `survives` allows. */
+  failsOver: flag.optional(),
+  /** The longest time for which the nodes wait for a silent one before they go on without it. With `failsOver`, faults are shorter and longer than this. */
+  electionTimeout: duration.optional(),
   ...diskPromises,
   /** The events of a key first take effect in the order in which one producer acknowledged them. */
   ordered: flag.optional(),

@@ -5,9 +5,11 @@ import { mistake } from '../../../harness/service/mistakes.ts';
 import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
 import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { transitMargin } from '../parts/limits.ts';
+import { failoverNeeds } from '../parts/replicas/failover.ts';
 import type { Cancellation } from '../parts/sequences/cancellation.ts';
+import { requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
-import { generated } from './generated.ts';
+import { generated, sequencesOnly } from './generated.ts';
 import { model } from './model.ts';
 import { type LockOptions, leaseOf, type Promises, promises } from './options.ts';
 import { recover } from './recovery.ts';
@@ -38,7 +40,8 @@ import { deadlock, starvation } from './scenarios/waiting.ts';
  *   },
  * });
  */
-export const lock = (options: WithOptionalClient<LockOptions>): Contract => contractOf(definition, options);
+export const lock = (options: WithOptionalClient<LockOptions>): Contract =>
+  contractOf(options?.failsOver ? definition : withoutFailover, options);
 
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'lock',
@@ -82,6 +85,7 @@ export const definition: ContractDefinition<Promises> = {
   grantsWhenFree: true, // a lone request for a free lock is not refused
   handsOverWithin: '500ms', // from a release to the grant for an owner who waits
   // maxWait: '1s', // if acquire gives up
+  // failsOver: true, // if it is replicated
   // tokens: true,
   // fair: true,
   client: {
@@ -93,7 +97,15 @@ export const definition: ContractDefinition<Promises> = {
   },
 };
 
-function validate({ promises: given, has, timeout }: Given<Promises>): void {
+/** Most locks have no replicas, so their pass is not partial for a skipped search. */
+const withoutFailover: ContractDefinition<Promises> = {
+  ...definition,
+  patterns: definition.patterns.map((pattern) => (pattern === generated ? sequencesOnly : pattern)),
+};
+
+function validate(all: Given<Promises>): void {
+  requireNeeds<Promises>('lock', all, failoverNeeds);
+  const { promises: given, has, timeout } = all;
   const { freedWithin, breaksDeadlockWithin = 0, tokens, minWait = 0, maxWait = minWait } = given;
   if (freedWithin !== undefined && freedWithin < leaseOf(given)) {
     throw mistake(

@@ -1,15 +1,17 @@
-/** Each sequence is one lock. */
+/** Short sequences, each on one lock. A replicated lock also gets the rounds of the search. */
 
 import { formatCount } from '../../../harness/core/measure/format.ts';
 import { milliseconds, seconds } from '../../../harness/core/model/define.ts';
 import type { Connection } from '../../../harness/core/model/target.ts';
 import type { Fault, History, Nanos, NodeId, Operation } from '../../../harness/core/model/types.ts';
-import type { Call, Given } from '../parts/definition.ts';
+import type { Call, Given, PatternDefinition } from '../parts/definition.ts';
 import { describeCancellation } from '../parts/guarded/answers.ts';
 import { successesOf } from '../parts/history.ts';
 import { never } from '../parts/intervals.ts';
 import { namesIn } from '../parts/keys.ts';
 import { transitMargin } from '../parts/limits.ts';
+import { withFailoverHint } from '../parts/replicas/failover.ts';
+import { generatedPattern } from '../parts/search.ts';
 import {
   cancelTimeOf,
   lateCancellation,
@@ -26,17 +28,24 @@ import { model } from './model.ts';
 import type { Promises } from './options.ts';
 import { isGrant, isRefusal } from './rules/holds.ts';
 import { waitsIn } from './rules/queues.ts';
+import { failover } from './scenarios/failover.ts';
 import { readingGrants } from './scenarios/grant.ts';
 import type { Locks, Use } from './scenarios/scenario.ts';
 import { locksOf, tryOperations } from './scenarios/scenario.ts';
 
-export const generated = sequencesPattern({
+/** The pattern of a lock without `failsOver`. */
+export const sequencesOnly = sequencesPattern({
   mechanism: 'lock',
   about:
     'Owners ask for a lock in bursts, at a steady pace and in the moment when its lease ends. Holders and former holders release it, renew it, or let it expire.',
   model,
   sequences,
 });
+
+export const generated: PatternDefinition<Promises> = {
+  ...sequencesOnly,
+  scenarios: [...generatedPattern('lock', failover).scenarios, ...sequencesOnly.scenarios],
+};
 
 type Move =
   | { readonly action: 'acquire'; readonly node: NodeId; readonly keeps: boolean; readonly cancelAfterMs?: number }
@@ -92,7 +101,10 @@ function sequences({ promises, service, has, timeout }: Given<Promises>): Sequen
       return {
         lanes: usualLanes,
         begin: async (newKey) => playerOf(locks, newKey(), room, Math.min(longestPatience, timeout / 2), has('isHeld')),
-        reached: (history) => reached(history, locks),
+        reached(history) {
+          const proof = reached(history, locks);
+          return service.nodes.length > 1 && promises.failsOver === undefined ? withFailoverHint(locks, proof) : proof;
+        },
       };
     },
   };

@@ -19,6 +19,7 @@ import type { Given } from '../parts/definition.ts';
 import { endOf, successesOf } from '../parts/history.ts';
 import { leaseOf, type Promises } from './options.ts';
 import { grantsWhenFree, handovers, holderKeepsLock } from './rules/availability.ts';
+import { expiredGrants } from './rules/expired-grants.ts';
 import { expiry } from './rules/expiry.ts';
 import { withoutGuesses } from './rules/guesses.ts';
 import { byLock, cannotFollow, confirmedHoldsOf, type Hold, holderOf, isGrant } from './rules/holds.ts';
@@ -46,6 +47,7 @@ const oneHolder = (promises: Promises): Checker => ({
     const grants = holds.filter(({ grant }) => isGrant(grant));
     const kinds = [
       doubleGrants(holds, history, promises),
+      expiredGrants(grants, promises),
       silentRetakes(holds, history),
       promises.tokens ? regressions(grants) : [],
       staleWrites(history),

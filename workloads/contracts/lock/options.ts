@@ -39,6 +39,10 @@ const fields = {
   renewsItself: flag.optional(),
   /** What grants, the order of tokens and the newest token that `write` has seen survive on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
   survives,
+  /** A lock has one holder even if replicas are paused or cut off, with clients on both sides, or crash as `survives` allows. If it ends with a session, give that timeout as `lease`. */
+  failsOver: flag.optional(),
+  /** The longest time for which the nodes wait for a silent one before they go on without it. With `failsOver`, faults are shorter and longer than this. */
+  electionTimeout: duration.optional(),
   /** A lock that is never released is free again within this time after its grant or its last renewal. After a restart, twice this time is allowed. */
   freedWithin: duration.optional(),
   /** A request for a lock that is new, released or past `freedWithin` is granted, unless another owner asks at the same time. */

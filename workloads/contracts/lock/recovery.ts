@@ -1,6 +1,7 @@
 /** After the faults, each lock that must be free is granted again, and so is a new one. */
 
 import { precedes } from '../../../harness/core/history/precedes.ts';
+import { episodesOf } from '../../../harness/core/measure/episodes.ts';
 import { hasErrorKind } from '../../../harness/core/measure/outcomes.ts';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { RecoveryControls } from '../../../harness/core/model/steps.ts';
@@ -9,7 +10,9 @@ import { groupsOf } from '../../../harness/core/util/groups.ts';
 import { maxOf, runningMax } from '../../lib/sorted.ts';
 import type { Given } from '../parts/definition.ts';
 import { endOf, injected, isOk } from '../parts/history.ts';
+import { never } from '../parts/intervals.ts';
 import { noiseOf, transitMargin } from '../parts/limits.ts';
+import { recoveryTime } from '../parts/restarts.ts';
 import { mayBeCanceled } from '../parts/sequences/cancellation.ts';
 import { leaseOf, type Promises } from './options.ts';
 import {
@@ -23,12 +26,12 @@ import {
   requestsByLock,
 } from './rules/holds.ts';
 
-/** Above the number of any lock in a scenario. */
+/** Above the number of any lock in a script. */
 const firstNewLock = 9000;
 /** A waiter may poll, so a lock counts as idle only after this time, plus this many times the slowest handover. */
 const idle = { time: seconds(2), handovers: 5 };
 
-export async function recover(controls: RecoveryControls, { promises }: Given<Promises>): Promise<void> {
+export async function recover(controls: RecoveryControls, { promises, service }: Given<Promises>): Promise<void> {
   const { soFar, now, sleep, send, mustServe } = controls;
   const history = soFar();
   const holds = holdsOf(history, leaseOf(promises));
@@ -63,13 +66,17 @@ export async function recover(controls: RecoveryControls, { promises }: Given<Pr
     await send({ action: 'release', key: grant.key ?? '', node: grant.node, input: holderOf(grant) });
   }
 
-  for (const requests of requestsByLock(history)) {
+  const locks = requestsByLock(history);
+  const isSearch = episodesOf(history).length > 0;
+  // The search does not wait out a long lease.
+  const latest = isSearch ? now() + recoveryTime(service) : never;
+  for (const requests of locks) {
     const due = freeAt(requests);
-    if (due === undefined) continue;
+    if (due === undefined || due > latest) continue;
     await sleep(due + transitMargin - now());
     await takeAndRelease(() => requests[0].key ?? '');
   }
-  await takeAndRelease(() => `lock-${firstNewLock + owners}`);
+  await takeAndRelease(() => `lock-${firstNewLock + (isSearch ? locks.length : 0) + owners}`);
 }
 
 function wasGrantedWithinLease(ofLock: readonly Hold[], lease: Nanos): boolean {

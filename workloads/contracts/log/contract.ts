@@ -4,9 +4,10 @@ import { z } from 'zod';
 import { seconds } from '../../../harness/core/model/define.ts';
 import type { Contract } from '../../../harness/service/contracts/contract.ts';
 import { contractOf } from '../parts/contract.ts';
-import { type ContractDefinition, type Given, needsPromise, severalNodes } from '../parts/definition.ts';
+import { type ContractDefinition, type Given, type Need, needsPromise, severalNodes } from '../parts/definition.ts';
 import { minorityNeeds } from '../parts/minority.ts';
 import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
+import { membershipNeeds } from '../parts/replicas/membership.ts';
 import { generatedPattern } from '../parts/search.ts';
 import { requireNeeds } from '../parts/validation.ts';
 import { cards } from './cards.ts';
@@ -53,7 +54,7 @@ export const definition: ContractDefinition<Promises> = {
         .describe("a list of `{ offset, value }` with whole numbers as offsets, or 'expired'"),
     },
   },
-  hooks: { trim: {} },
+  hooks: { trim: {}, leave: {}, join: {} },
   timeout: () => seconds(3),
   validate,
   model,
@@ -86,14 +87,18 @@ export const definition: ContractDefinition<Promises> = {
   },
 };
 
+const threeReplicas: Need<Promises> = {
+  text: 'at least 3 nodes that take requests',
+  isMet: ({ service }) => service.clientNodes.length >= 3,
+};
+
 function validate(given: Given<Promises>): void {
   requireNeeds<Promises>('log', given, {
     repairsTornWrites: [survivesPowerLoss],
     failsOver: [survivesKill, severalNodes],
-    ...minorityNeeds<Promises>(needsPromise('failsOver'), {
-      text: 'at least 3 nodes that take requests',
-      isMet: ({ service }) => service.clientNodes.length >= 3,
-    }),
+    ...minorityNeeds<Promises>(needsPromise('failsOver'), threeReplicas),
+    electionTimeout: [needsPromise('failsOver')],
+    ...membershipNeeds<Promises>(needsPromise('failsOver'), threeReplicas),
     durableReads: [survivesKill],
     detectsDamage: [survivesKill],
     lossPerBitFlip: [needsPromise('detectsDamage')],

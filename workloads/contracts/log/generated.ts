@@ -10,9 +10,11 @@ import { clientsFor, nodeOfClient } from '../../search/load.ts';
 import { isOk } from '../parts/history.ts';
 import { nemesesOfDamage, promisedDamages, unpromisedDamages } from '../parts/minority.ts';
 import { killingEachTier } from '../parts/pipeline.ts';
+import { reactionTimeOf } from '../parts/replicas/failover.ts';
+import { membershipHooks } from '../parts/replicas/membership.ts';
 import { generate } from '../parts/search.ts';
 import { entriesOf } from './rules/records.ts';
-import { failoverTime, replicaFaults } from './scenarios/failover.ts';
+import { failoverTimeOf, replicaFaults } from './scenarios/failover.ts';
 import { type Log, scenario } from './scenarios/scenario.ts';
 
 const shares = { polls: 0.15, repeats: 0.1 };
@@ -22,12 +24,13 @@ const lookBack = 40;
 export const generated = scenario({
   name: 'generated',
   about:
-    'Thousands of appends and polls, on most seeds with repeats if the log deduplicates. Trims and the crashes that a record survives come at random, with `failsOver` also single faults, overlapping outages and delayed messages of the replicas.',
+    'Thousands of appends and polls, on most seeds with repeats if the log deduplicates. Trims and the crashes that a record survives come at random, with `failsOver` also single faults, overlapping outages, delayed messages and changes of the replicas.',
   nemeses: (promises) => [
     'crash-point',
     ...nemesesOfDamage(promises),
     ...new Set([...survivedCrashes(promises), ...(promises.failsOver ? ['kill', ...nemesesOfReplicas] : [])]),
   ],
+  changesMembers: true,
   steps(log) {
     const { random, promises } = log;
     const repeats = promises.deduplicates !== undefined && turnsOn(random);
@@ -57,7 +60,7 @@ export const generated = scenario({
         ...(promises.failsOver ? replicaFaults(log) : []),
       ],
       hooks: log.hooks.map((hook) => () => gate.pass(hook)),
-      reactsWithin: promises.failsOver ? failoverTime / 2 : milliseconds(300),
+      reactsWithin: promises.failsOver ? reactionTimeOf(promises) : milliseconds(300),
       replicas: promises.failsOver && log.cluster.nodes.length > 1 ? replicasOf(log) : undefined,
       crashes: {
         targets: () => ['all', ...(promises.failsOver ? log.cluster.nodes : [])],
@@ -89,7 +92,8 @@ function replicasOf(log: Log): Replicas {
     damages: promisedDamages(log.promises),
     unpromised: unpromisedDamages(log.promises),
     electsLeader: true,
-    servesWithin: 2 * failoverTime,
+    servesWithin: 4 * reactionTimeOf(log.promises),
+    hooks: membershipHooks.filter(log.has),
     writeAt: (nodes) =>
       clientNodes.filter((node) => nodes.includes(node)).map((node) => log.append(log.newValue(), node)),
     readers: clientNodes,
@@ -108,11 +112,11 @@ function replicasOf(log: Log): Replicas {
 }
 
 /** Reads page after page at one node, which gets some time to catch up. Resolves to whether it served all. */
-async function readsAll({ poll, within }: Log, node: NodeId, offsets: readonly number[]): Promise<boolean> {
+async function readsAll(log: Log, node: NodeId, offsets: readonly number[]): Promise<boolean> {
   let reached = Number.NEGATIVE_INFINITY;
   for (const from of offsets) {
     if (from <= reached) continue;
-    const last = await within(failoverTime, async () => entriesOf(await poll(from, node)).at(-1));
+    const last = await log.within(failoverTimeOf(log), async () => entriesOf(await log.poll(from, node)).at(-1));
     if (last === undefined) return false;
     reached = last.offset;
   }

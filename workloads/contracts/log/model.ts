@@ -10,13 +10,14 @@
  *     poll 1    [2: b]
  */
 import { crashes } from '../../../checkers/availability/crashes.ts';
-import type { History, NodeEvent, NodeId } from '../../../harness/core/model/types.ts';
+import type { History, Nanos, NodeEvent, NodeId } from '../../../harness/core/model/types.ts';
 import type { Checker } from '../../../harness/core/model/verdict.ts';
 import { runningMax } from '../../lib/sorted.ts';
 import type { Given } from '../parts/definition.ts';
 import { endOf, injected, isOk } from '../parts/history.ts';
 import { damagedMinority } from '../parts/minority.ts';
 import { unrepairedNodes } from '../parts/recovery.ts';
+import { removalsOf } from '../parts/replicas/membership.ts';
 import type { Promises } from './options.ts';
 import { lossPerBitFlip } from './rules/losses.ts';
 import { appendsOf } from './rules/records.ts';
@@ -42,9 +43,14 @@ export function mayRefuse(history: History, promises: Promises): readonly NodeId
 const staysUp = (promises: Promises): Checker => ({
   name: 'crashes',
   check(history) {
+    const removals = removalsOf(history);
+    // A node may exit whenever it learns of its removal, even after it has been added again.
+    const wasRemoved = (node: NodeId, at: Nanos): boolean =>
+      removals.some(({ nodes, from }) => nodes.includes(node) && from <= at);
     const isRefusal = ({ kind, node, at }: NodeEvent): boolean =>
       kind === 'crashed' &&
-      (damagedMinority(history, promises, at).includes(node) ||
+      (wasRemoved(node, at) ||
+        damagedMinority(history, promises, at).includes(node) ||
         mayRefuse({ ...history, faults: history.faults.filter(({ from }) => from <= at) }, promises).length > 0);
     return crashes().check({ ...history, events: history.events.filter((event) => !isRefusal(event)) });
   },

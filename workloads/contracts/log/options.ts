@@ -1,9 +1,10 @@
 /** What a user says about an append-only log. */
 import { z } from 'zod';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks, WithSession } from '../parts/client.ts';
 import { minorityPromises, type WithReplicas } from '../parts/minority.ts';
-import { count, diskPromises, flag, oneOf, type Stated, survives, type WithDisk } from '../parts/promises.ts';
+import { count, diskPromises, duration, flag, oneOf, type Stated, survives, type WithDisk } from '../parts/promises.ts';
 
 /** The promises, operations and hooks of `log`. */
 export interface LogOptions extends WithHooks<LogHooks>, WithDisk, WithReplicas, Stated<typeof fields> {
@@ -20,13 +21,19 @@ interface LogClient extends WithSession {
 interface LogHooks {
   /** Lets the log remove the records before the offset `input`. */
   trim?(call: ContractCall<number>): Promise<unknown>;
+  /** Asks `node` to remove the replica `input`, and resolves when that is complete. `generated` calls it during faults, and it may fail. */
+  leave?(call: ContractCall<NodeId>): Promise<unknown>;
+  /** Asks `node` to add `input` again, which still has its data. It must also succeed if that is a member, because a `leave` may have failed. */
+  join?(call: ContractCall<NodeId>): Promise<unknown>;
 }
 
 const fields = {
   /** What an acknowledged record survives on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. */
   survives,
-  /** No acknowledged record is lost if replicas are killed, paused or cut off, even the leader or several at once. With `survives: 'nothing'`, only one is killed at a time. Configure it to fail over within 5 s. */
+  /** No acknowledged record is lost if replicas are killed, paused or cut off, even the leader or several at once. Configure it to fail over within 5 s, or give `electionTimeout`. */
   failsOver: flag.optional(),
+  /** The longest time for which the nodes wait for a silent one before they go on without it. With `failsOver`, faults are shorter and longer than this. */
+  electionTimeout: duration.optional(),
   /** A record that a consumer has read survives as much as an acknowledged one. */
   durableReads: flag.optional(),
   ...diskPromises,

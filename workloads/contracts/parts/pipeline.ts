@@ -96,8 +96,9 @@ const stragglers = seconds(15);
  *
  * @param progress the earliest possible time of each piece of work that was seen, in order
  * @param recovery how long the workers may take to come back
+ * @param hasReplicas each replica of the broker may take that long too, even if the others make progress
  */
-export function waitsOf(history: History, progress: readonly Nanos[], recovery: Nanos) {
+export function waitsOf(history: History, progress: readonly Nanos[], recovery: Nanos, hasReplicas = false) {
   const faults = injectedFaults(history).filter((fault) => !isPoisoning(fault));
   const lastFault = runningMax(faults, disturbsUntil);
   const lastOutage = runningMax(faults.filter(isOutage), disturbsUntil);
@@ -107,7 +108,8 @@ export function waitsOf(history: History, progress: readonly Nanos[], recovery: 
     const from = Math.min(to, Math.max(since, lastFault(hasBegun)));
     const healedAt = Math.min(to, lastOutage(hasBegun));
     const next = Number.isFinite(healedAt) ? progress[countWhile(progress, (at) => at <= healedAt)] : healedAt;
-    const backAt = next !== undefined && next < to ? next : undefined;
+    const isRejoining = hasReplicas && from < healedAt + recovery;
+    const backAt = next !== undefined && next < to && !isRejoining ? next : undefined;
     const readyAt = Math.max(from, backAt === undefined ? healedAt + recovery : backAt + stragglers);
     // A shorter wait is within the noise anyway, and a long history has thousands of them.
     const noise = readyAt - from + seconds(1) + (to - from > seconds(1) ? noiseOf(history, { from, to }) : 0);

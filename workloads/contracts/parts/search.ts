@@ -8,6 +8,8 @@ import { runSearch } from '../../search/search.ts';
 import { replayOldRun } from '../old-runs/episodes.ts';
 import type { PatternDefinition, ScenarioDefinition } from './definition.ts';
 
+export type CheckablePattern<Promises> = Exclude<PatternDefinition<Promises>, { readonly notCheckable: string }>;
+
 export const defaultDuration = seconds(50);
 
 export const generatedHistories = {
@@ -24,7 +26,7 @@ export const generatedHistories = {
 export const generatedPattern = <Promises>(
   mechanism: string,
   scenario: ScenarioDefinition<Promises>,
-): PatternDefinition<Promises> => ({
+): CheckablePattern<Promises> => ({
   id: `${mechanism}/generated`,
   ...generatedHistories,
   symptoms: [],

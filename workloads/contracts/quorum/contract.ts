@@ -8,6 +8,7 @@ import { contractOf } from '../parts/contract.ts';
 import { type ContractDefinition, type Given, needsOperation } from '../parts/definition.ts';
 import { minorityNeeds } from '../parts/minority.ts';
 import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
+import { membershipNeeds } from '../parts/replicas/membership.ts';
 import { versionedRead } from '../parts/rows/versions.ts';
 import { generatedPattern } from '../parts/search.ts';
 import { requireNeeds } from '../parts/validation.ts';
@@ -23,7 +24,7 @@ import { divergence, insufficientReplicas, lostUpdate, sloppyQuorum } from './sc
  * tested only with more nodes than `replicas`. A request waits 3 s: raise `http.timeoutMs` if a coordinator waits longer for a replica.
  *
  * Always checked: no request succeeds on fewer nodes than its quorum, and a read returns only what was written. A write that got an
- * error may still take effect, and any of several concurrent writes may win. Changes of membership are not tested.
+ * error may still take effect, and any of several concurrent writes may win.
  *
  * @example
  * quorum({
@@ -58,7 +59,7 @@ export const definition: ContractDefinition<Promises> = {
     add: { isOptional: true },
     members: { isRead: true, isOptional: true, returns: members },
   },
-  hooks: { repair: {} },
+  hooks: { repair: {}, leave: {}, join: {} },
   timeout: () => seconds(3),
   validate,
   model,
@@ -127,6 +128,7 @@ function validate(given: Given<Promises>): void {
     repairsTornWrites: [survivesPowerLoss],
     repair: seesReplicas,
     availableWithin: [spareReplica],
+    ...membershipNeeds({ text: 'a storage node more than the larger quorum', isMet: () => largest < storage.length }),
     ...minorityNeeds(survivesKill, spareReplica, {
       text: 'a `writeQuorum` of at least 2',
       isMet: () => writeQuorum >= 2,

@@ -9,6 +9,7 @@ import type { Generation, Replicas } from '../../search/generation.ts';
 import { clientsFor, newestKey, nodeOfClient } from '../../search/load.ts';
 import { hooksByName } from '../parts/hooks.ts';
 import { nemesesOfDamage, promisedDamages, unpromisedDamages } from '../parts/minority.ts';
+import { membershipHooks } from '../parts/replicas/membership.ts';
 import { createKeyPicker, randomKey } from '../parts/rows/key-names.ts';
 import { generate } from '../parts/search.ts';
 import { largest } from './scenarios/scripts.ts';
@@ -24,7 +25,7 @@ const readsAfterSwap = 40;
 export const generated = scenario({
   name: 'generated',
   about:
-    'Thousands of reads, writes and deletes meet single faults, overlapping outages, delayed messages and crashes at file operations. `repair` is called at random, and all nodes are compared after each round.',
+    'Thousands of reads, writes and deletes meet single faults, overlapping outages, delayed messages and crashes at file operations. The hooks are called at random, and all nodes are compared after each round.',
   nemeses: (promises) => [
     ...nemesesOfReplicas,
     'crash-point',
@@ -33,6 +34,7 @@ export const generated = scenario({
     ...(promises.toleratesClockSkew ? ['clock'] : []),
   ],
   timeouts: 0,
+  changesMembers: true,
   steps(store) {
     const { promises, has, faultRandom: random, now, soFar } = store;
     let verifiedAt = 0;
@@ -69,6 +71,7 @@ function replicasOf(store: Store): Replicas {
     crashes: () => survivedCrashes(promises),
     damages: promisedDamages(promises),
     unpromised: unpromisedDamages(promises),
+    hooks: membershipHooks.filter(store.has),
     electsLeader: false,
     servesWithin: timeout,
     writeAt(nodes) {

@@ -1,6 +1,7 @@
 /** What a user says about a store with read and write quorums. */
 
 import { z } from 'zod';
+import type { NodeId } from '../../../harness/core/model/types.ts';
 import type { HttpClient } from '../../../harness/service/http-client.ts';
 import type { ContractCall, WithHooks, WithSession } from '../parts/client.ts';
 import type { Given } from '../parts/definition.ts';
@@ -44,6 +45,10 @@ interface QuorumClient extends WithSession {
 interface QuorumHooks {
   /** Runs anti-entropy on the storage node `node`, and returns when it is complete. It is called for each in turn, and also at random, when it may fail. */
   repair?(call: ContractCall): Promise<unknown>;
+  /** Asks `node` to remove the storage node `input`, and resolves when that is complete. `generated` calls it during faults, and it may fail. */
+  leave?(call: ContractCall<NodeId>): Promise<unknown>;
+  /** Asks `node` to add `input` again, which still has its data. It must also succeed if that is a member, because a `leave` may have failed. */
+  join?(call: ContractCall<NodeId>): Promise<unknown>;
 }
 
 const fields = {

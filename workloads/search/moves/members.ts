@@ -43,16 +43,21 @@ async function add(round: RoundState, node: NodeId, joiner: NodeId): Promise<voi
   if (type === 'info') round.removal = { node: joiner, isCertain: false };
 }
 
-/** Asks the leader to add the node that may have been removed. Resolves to whether none is out. */
+/** Asks the leader, or else a member that serves, to add the node that may have been removed. Resolves to whether none is out. */
 export async function rejoin(round: RoundState): Promise<boolean> {
   const { search } = round;
   for (let attempt = 0; round.removal !== undefined && attempt < joinAttempts; attempt++) {
     const joiner = round.removal.node;
-    if (attempt === 0) search.note(stepNote, `The leader is asked to add ${joiner} again.`);
-    else await search.sleep(search.generation.reactsWithin);
+    if (attempt > 0) await search.sleep(search.generation.reactsWithin);
     const write = await awaitWrite(round);
-    const leader = search.leaders.among(replicaNodes(search)) ?? write?.node;
-    if (leader !== undefined) await add(round, leader, joiner);
+    const all = replicaNodes(search);
+    const members = without(all, [joiner]);
+    // A node that is out may still pass requests on.
+    const serving = members.find((node) => node === write?.node) ?? members[attempt % members.length];
+    const asked = search.leaders.among(all) ?? serving;
+    if (asked === undefined) break;
+    search.note(stepNote, `Now ${nameOf(search, [asked])} is asked to add ${joiner} again.`);
+    await add(round, asked, joiner);
   }
   return round.removal === undefined;
 }

@@ -1,5 +1,6 @@
 /** The moves that choose their nodes by themselves. */
 
+import { formatDuration } from '../../../harness/core/measure/format.ts';
 import { hookFault } from '../../../harness/core/model/steps.ts';
 import type { MoveContext, MoveOf } from '../play/state.ts';
 import { crashAtSite, whyNoCrashSite } from './crash-sites.ts';
@@ -17,8 +18,12 @@ export async function injectOwnFault(
     .faults.slice(before)
     .filter(({ nemesis, skipped }) => skipped === undefined && nemesis !== hookFault);
   if (injected.length > 0) tell(`one fault begins (${kind}): ${injected.map(({ what }) => what).join('; ')}`);
-  if (fault !== undefined)
-    round.disruptions.add({ kind: 'own', nemesis: kind, nodes: [], end: 'that fault ends', heal: fault.heal });
+  if (fault === undefined) return;
+  round.disruptions.add({ kind: 'own', nemesis: kind, nodes: [], end: 'that fault ends', heal: fault.heal });
+  const length = generation.replicas?.shortestPartition;
+  if (kind !== 'partition' || length === undefined) return;
+  tell(`the load goes on for ${formatDuration(length)}`);
+  await search.sleep(length);
 }
 
 export async function crashAtNextSite({ search, tell }: MoveContext): Promise<void> {

@@ -17,7 +17,8 @@ export async function endRound(round: RoundState, ending: Ending, start: Nanos, 
   const { search } = round;
   const { replicas, verify } = search.generation;
   await healAll(round);
-  if (round.removal?.isCertain) await requireAllMembers(round);
+  // Without a leader, nothing shows whether a removal without an answer took effect.
+  if (round.removal?.isCertain || !replicas?.electsLeader) await requireAllMembers(round);
   if (replicas?.electsLeader) await awaitLeader(round);
   await verify?.();
   if (replicas === undefined) return;

@@ -60,6 +60,7 @@ export function ledgerOf(history: History, { promises, has, recovery }: Setup, n
     history,
     [...seen.arrivals.values()].map(({ after }) => after),
     recovery,
+    promises.failsOver,
   );
   return {
     ...seen,

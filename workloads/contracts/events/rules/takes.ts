@@ -1,24 +1,60 @@
-/** The rule for a queue whose only consumer is the client, with `take`. */
-import { counted } from '../../../../harness/core/measure/format.ts';
-import type { History, Operation } from '../../../../harness/core/model/types.ts';
-import { type Anomaly, abstained, type Checker, invalid, valid } from '../../../../harness/core/model/verdict.ts';
+/** The rules for a queue whose only consumer is the client, with `take`. */
+
+import { precedes } from '../../../../harness/core/history/precedes.ts';
+import { counted, formatCount, formatDuration } from '../../../../harness/core/measure/format.ts';
+import type { History, Json, Operation } from '../../../../harness/core/model/types.ts';
+import {
+  type Anomaly,
+  abstained,
+  type Checker,
+  invalid,
+  measured,
+  unknown,
+  valid,
+} from '../../../../harness/core/model/verdict.ts';
+import { groupsOf } from '../../../../harness/core/util/groups.ts';
+import { countWhile, largestSoFar } from '../../../lib/sorted.ts';
 import { endOf, isOk, successesOf } from '../../parts/history.ts';
+import { whyStopped } from '../../parts/pipeline.ts';
 import type { Promises } from '../options.ts';
+import { backlogOf, isEmptyTake, longestSilence } from './backlog.ts';
+import type { Setup } from './ledger.ts';
 
 const name = 'takes';
+const maxReported = 5;
 
+/** For one node, and one request at a time. */
 export const takes = (promises: Promises): Checker => ({
   name,
   check(history) {
     const taken = takenIn(history);
-    const anomalies = [
-      ...taken.flatMap((take) => wrongTake(history, take, promises) ?? []),
-      ...losses(history, promises),
-    ];
+    const anomalies = [...wrongTakes(history, promises), ...losses(history, promises)];
     if (anomalies[0] !== undefined) return invalid(name, anomalies, anomalies[0].because);
     return taken.length === 0
       ? abstained(name, 'no event was taken')
       : valid(name, `\`take\` returned ${counted(taken.length, 'event')}`);
+  },
+});
+
+/** For replicas, and requests that overlap or arrive late. */
+export const takesAtReplicas = (setup: Setup): Checker => ({
+  name,
+  check(history) {
+    const backlog = backlogOf(history, setup);
+    const { missing, unknownTakes } = backlog;
+    const events = counted(successesOf(history, 'publish').length, 'acknowledged event');
+    const doubt = unknownTakes > 0 ? `, and ${counted(unknownTakes, 'take')} had an unknown outcome` : '';
+    const counts = `${formatCount(missing.length)} of ${events} never came${doubt}`;
+    const kinds = groupsOf(wrongTakes(history, setup.promises), (one) => one.name);
+    const anomalies = kinds.flatMap((same) => same.slice(0, maxReported));
+    if (backlog.kind === 'lost') {
+      const silence = formatDuration(longestSilence(setup));
+      const because = `Lost event: ${missing.at(-1)?.input} was acknowledged, but the queue stayed empty for ${silence} after the last fault (${counts}).`;
+      anomalies.push(anomaly('lost-event', because, missing.slice(-maxReported), backlog.emptyTake));
+    }
+    if (anomalies[0] !== undefined) return invalid(name, anomalies, anomalies[0].because);
+    if (backlog.kind === 'owed') return unknown(name, whyStopped(history) ?? `the queue was not emptied: ${counts}`);
+    return takenIn(history).length === 0 ? unknown(name, 'no event was taken') : measured(valid(name, `${counts}.`));
   },
 });
 
@@ -36,36 +72,54 @@ export function owedEvents(history: History): Operation[] {
 const takenIn = (history: History): Operation[] =>
   successesOf(history, 'take').filter(({ completion }) => completion.output !== null);
 
-function wrongTake(history: History, take: Operation, { delivery, ordered }: Promises): Anomaly | undefined {
-  const id = take.completion.output;
-  const publishOf = ({ completion }: Operation): Operation | undefined =>
-    history.operations.find(({ action, input }) => action === 'publish' && input === completion.output);
-  const publish = publishOf(take);
-  if (publish === undefined)
-    return anomaly('phantom-event', `Phantom event: \`take\` returned ${id}, which nobody had published.`, [], take);
-
-  const earlier = takenIn(history).filter(({ index }) => index < take.index);
-  const first = earlier.find(({ completion }) => completion.output === id);
-  if (first !== undefined) {
-    const because = `Duplicate effect: \`take\` returned ${id} twice (\`delivery\`: promised ${delivery}).`;
-    return delivery === 'at-least-once' ? undefined : anomaly('duplicate-effect', because, [first], take);
+/** Finds the events that were never published, and those that came twice or out of order. */
+function wrongTakes(history: History, { delivery, ordered }: Promises): Anomaly[] {
+  const publishes = history.operations.filter(({ action }) => action === 'publish');
+  const published = new Set(publishes.map(({ input }) => input));
+  const firstTakes = new Map<Json, Operation>();
+  const anomalies: Anomaly[] = [];
+  for (const take of takenIn(history)) {
+    const id = take.completion.output ?? null;
+    const first = firstTakes.get(id);
+    if (!published.has(id)) {
+      anomalies.push(
+        anomaly('phantom-event', `Phantom event: \`take\` returned ${id}, which nobody had published.`, [], take),
+      );
+    } else if (first === undefined) {
+      firstTakes.set(id, take);
+    } else if (delivery !== 'at-least-once') {
+      const because = `Duplicate effect: \`take\` returned ${id} twice (\`delivery\`: promised ${delivery}).`;
+      anomalies.push(anomaly('duplicate-effect', because, [first], take));
+    }
   }
+  if (!ordered) return anomalies;
   // An event that an interrupted `take` had leased may come back later.
-  const mayBeLeased = history.operations.some(
+  const interrupted = history.operations.find(
     ({ action, completion }) => action === 'take' && completion.type === 'info',
   );
-  const overtaker = earlier.find((other) => Number(publishOf(other)?.index) > publish.index);
-  if (!ordered || !isOk(publish) || mayBeLeased || overtaker === undefined) return undefined;
-  const because = `Reordered events: \`take\` returned ${id} after the later ${overtaker.completion.output} (\`ordered\`: promised).`;
-  return anomaly('reordered-events', because, [overtaker], take);
+  const delivered = publishes.flatMap((publish) => {
+    const take = firstTakes.get(publish.input);
+    return take === undefined || (interrupted !== undefined && !precedes(take, interrupted)) ? [] : { publish, take };
+  });
+  return [...anomalies, ...groupsOf(delivered, ({ publish }) => publish.node).flatMap(reorderings)];
+}
+
+/** Compares each event of one producer with the later one that was taken first. */
+function reorderings(events: readonly { readonly publish: Operation; readonly take: Operation }[]): Anomaly[] {
+  const takenFirstFrom = largestSoFar(events.toReversed(), ({ take }) => -endOf(take)).reverse();
+  return events.flatMap(({ publish, take }) => {
+    const later = takenFirstFrom[countWhile(events, (other) => !precedes(publish, other.publish))];
+    if (!isOk(publish) || later === undefined || !precedes(later.take, take)) return [];
+    const because = `Reordered events: \`take\` returned ${publish.input} after the later ${later.publish.input} (\`ordered\`: promised).`;
+    return anomaly('reordered-events', because, [later.take], take);
+  });
 }
 
 /** The queue must have stayed empty for `deliversWithin`, with nothing else in between. */
 function losses(history: History, { deliversWithin }: Promises): Anomaly[] {
   const { operations, faults } = history;
-  const isEmpty = (one: Operation): boolean => one.action === 'take' && isOk(one) && one.completion.output === null;
   const empty = operations
-    .slice(operations.findLastIndex((one) => !isEmpty(one)) + 1)
+    .slice(operations.findLastIndex((one) => !isEmptyTake(one)) + 1)
     .filter(({ calledAt }) => faults.every(({ from }) => from < calledAt));
   const [first, last] = [empty[0], empty.at(-1)];
   const owed = owedEvents(history);

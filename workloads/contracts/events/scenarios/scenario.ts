@@ -91,14 +91,19 @@ export const keys = ['k1', 'k2', 'k3', 'k4'];
 const consumersOf = ({ service, promises }: Given<Promises>): readonly NodeId[] =>
   nodesNamed(service, 'consumers', promises.consumers ?? []);
 
+/** Returns a function that gives IDs that the history does not have yet. */
+export function createIds({ soFar }: StepControls): () => string {
+  const used = soFar().operations.flatMap(({ input }) => (typeof input === 'string' ? countUpTo(input) : []));
+  return createNames('event', maxOf([0, ...used]));
+}
+
 function busOf(controls: StepControls, given: Given<Promises>) {
   const { send, sleep, soFar, now, until, within, giveUp, clientNodes } = controls;
   const { promises, service, has } = given;
   const consumers = consumersOf(given);
   const reads = ['effects', 'deadLetters', 'committed'].filter(has);
   const patience = seconds(20) + promises.deliversWithin;
-  const usedIds = soFar().operations.flatMap(({ input }) => (typeof input === 'string' ? countUpTo(input) : []));
-  const newId = createNames('event', maxOf([0, ...usedIds]));
+  const newId = createIds(controls);
   const mayLose = promises.delivery === 'at-most-once';
   const ledger = () => ledgerOf(soFar(), setupOf(given), now());
   const requestsWith = (id: Json, since = 0) =>

@@ -18,6 +18,8 @@ export interface Locks extends StepControls {
   readonly promises: Promises;
   /** Infinite if there is none. */
   readonly lease: Nanos;
+  /** A hold of this length is enough for a second grant to show. */
+  readonly moment: Nanos;
   /** Whether the client has the operation `write`. */
   readonly canWrite: boolean;
   /** False in the replay of a run from before `lockEvidence`, whose steps must stay as they were. */
@@ -25,6 +27,8 @@ export interface Locks extends StepControls {
   newKey(): string;
   /** Asks once. Default: at the next node, for a new owner. */
   ask(key: string, node?: NodeId, owner?: string): Promise<Operation>;
+  /** See `Invocation.isPatient`. */
+  askPatiently(key: string, node: NodeId): Promise<Operation>;
   askAndCancel(key: string, node: NodeId, cancelAfterMs: number): Promise<Operation>;
   /** Asks until the lock is granted. Default: a new lock for each attempt. */
   take(key?: string): Promise<Operation & { readonly key: string }>;
@@ -102,11 +106,14 @@ export function locksOf(controls: StepControls, promises: Promises, canWrite: bo
     ...controls,
     promises,
     lease,
+    moment,
     canWrite,
     needsEvidence: runsWith('lockEvidence', controls.soFar().header),
     newKey: () => `lock-${++keys}`,
     ask: (key, node = clientNodes[turns++ % clientNodes.length] as NodeId, owner = `owner-${++owners}`) =>
       send({ action: 'acquire', key, node, input: { owner } }),
+    askPatiently: (key, node) =>
+      send({ action: 'acquire', key, node, input: { owner: `owner-${++owners}` }, isPatient: true }),
     askAndCancel: (key, node, cancelAfterMs) =>
       send({ action: 'acquire', key, node, input: { owner: `owner-${++owners}`, cancelAfterMs } }),
     take: (wanted) =>

@@ -67,7 +67,9 @@ export const isAcknowledgedBefore = ({ by }: Placed, operation: Operation): bool
 
 /** Returns a function that gives the lowest offset that neither `trim` nor the retention limit let the log remove by some time. */
 export function retentionOf(history: History, { retains }: Promises): (at: Nanos) => number {
-  const trims = injected(history, hookFault).map(({ from, options }) => ({ from, offset: Number(options.input) }));
+  const trims = injected(history, hookFault)
+    .filter(({ options }) => options.action === 'trim')
+    .map(({ from, options }) => ({ from, offset: Number(options.input) }));
   const starts = [...trims, ...(retains === undefined ? [] : startsAfterAppends(history, retains))];
   const highest = runningMax(
     starts.sort((a, b) => a.from - b.from),

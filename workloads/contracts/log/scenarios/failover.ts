@@ -1,12 +1,13 @@
 /** Faults of single replicas. The contract does not know which of them leads, so each has its turn. */
 import { milliseconds, seconds } from '../../../../harness/core/model/define.ts';
+import type { Nanos } from '../../../../harness/core/model/types.ts';
 import { alongside } from '../../../search/background.ts';
 import { type FaultChoice, isolating, onEach } from '../../../search/faults.ts';
 import { needsPromise } from '../../parts/definition.ts';
 import { type Log, scenario } from './scenario.ts';
 
-/** Long enough for the election timeouts that tests usually configure. */
-export const failoverTime = seconds(5);
+/** Returns a time that outlasts an election, at least with the timeouts that tests usually configure. */
+export const failoverTimeOf = ({ promises }: Log): Nanos => Math.max(seconds(5), 2 * (promises.electionTimeout ?? 0));
 
 export const replicaFaults = (log: Log): FaultChoice[] => [
   ...onEach(log, ['kill', 'pause'], log.cluster.nodes),
@@ -22,7 +23,7 @@ export const failover = scenario({
   async steps(log) {
     const { cluster, random, inject, sleep } = log;
     const producers = cluster.nodes.map(() => ({ pause: () => milliseconds(100), perform: () => log.append() }));
-    const keepAppending = () => alongside(log, producers, () => sleep(failoverTime));
+    const keepAppending = () => alongside(log, producers, () => sleep(failoverTimeOf(log)));
     for (const target of random.shuffle(cluster.nodes)) {
       const pause = await inject('pause', { target });
       await keepAppending();

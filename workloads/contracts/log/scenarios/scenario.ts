@@ -18,16 +18,24 @@ interface LogScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
   readonly nemeses?: readonly string[] | ((promises: Promises) => readonly string[]);
   /** Whether the log may exit instead of starting on what the faults leave. */
   mayRefuse?(promises: Promises): boolean;
+  /** It calls `leave`, after which a node may exit. */
+  readonly changesMembers?: true;
   steps(log: Log): Promise<string>;
 }
 
-export const scenario = ({ nemeses = [], mayRefuse, steps, ...rest }: LogScenario): ScenarioDefinition<Promises> => ({
+export const scenario = ({
+  nemeses = [],
+  mayRefuse,
+  changesMembers,
+  steps,
+  ...rest
+}: LogScenario): ScenarioDefinition<Promises> => ({
   ...rest,
   plan: ({ promises, service, has }) => ({
     duration: seconds(nemeses.length === 0 ? 3 : 10),
     nemeses: typeof nemeses === 'function' ? nemeses(promises) : nemeses,
     adapt: namingExpiry,
-    acceptedCrashes: mayRefuse?.(promises) ? service.nodes : [],
+    acceptedCrashes: mayRefuse?.(promises) || (changesMembers && has('leave')) ? service.nodes : [],
     shows: ['lossPerBitFlip'],
     async steps(controls) {
       const log = logOf(controls, { promises, has });
@@ -86,7 +94,7 @@ function logOf(controls: StepControls, { promises, has }: Pick<Given<Promises>, 
     perform: () => Promise<Operation>,
     isGood: (operation: Operation) => boolean = isOk,
   ): Promise<Operation> {
-    for (let attempt = 1, deadline = now() + patience; ; attempt++) {
+    for (let attempt = 1, deadline = now() + Math.max(patience, 4 * (promises.electionTimeout ?? 0)); ; attempt++) {
       const operation = await perform();
       if (isGood(operation)) return operation;
       const { completion } = operation;
@@ -114,6 +122,7 @@ function logOf(controls: StepControls, { promises, has }: Pick<Given<Promises>, 
   return {
     ...controls,
     promises,
+    has,
     newValue,
     append,
     poll,

@@ -39,7 +39,10 @@ export function scenarioOf<Promises extends object>(
     acceptedCrashes = [],
     ...tuning
   } = plan;
-  const rules = definition.model(given);
+  const isLibrary = definition.patterns.some((pattern) => 'hasSequences' in pattern);
+  // What a library promises about times and order does not hold amid the faults of the search, which checks only what it shows.
+  const checksAll = !(isLibrary && hasEpisodes);
+  const rules = definition.model(given).filter(({ name }) => checksAll || shows.includes(name));
   const model = rules
     .map((rule) => withValidProposal(proving(adaptRule(onBusyHost(rule))), definition, given))
     .map((rule) => (shows.includes(rule.name) ? rule : unprinted(rule)));
@@ -50,7 +53,6 @@ export function scenarioOf<Promises extends object>(
     ...soughtEvidence(history, needsAnswer),
     ...measuredPromises(history, rules, promises),
   ]);
-  const waitsLong = definition.patterns.some((pattern) => 'hasSequences' in pattern);
   return {
     concurrency: 1,
     rate: 1,
@@ -72,14 +74,14 @@ export function scenarioOf<Promises extends object>(
       mayRefuse,
       mayStayDown: (history) => damagedMinority(history, promises),
       rules,
-      waitsLong,
+      waitsLong: isLibrary && !hasEpisodes,
       ...defined({ isOpenEnded, hasEpisodes, realTimeNeed }),
     },
     checkers: [
       situationBeside(situation, service, definition.mechanism),
       usableResults,
       ...model,
-      ...(definition.candidates === undefined ? [] : [triesCandidates(definition, given, adaptRule)]),
+      ...(definition.candidates === undefined || !checksAll ? [] : [triesCandidates(definition, given, adaptRule)]),
       recovered(mayRefuse),
       ...own.checkers,
     ],

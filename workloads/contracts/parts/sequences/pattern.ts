@@ -6,7 +6,8 @@ import { untestedNote } from '../../../../harness/core/model/steps.ts';
 import type { Nanos } from '../../../../harness/core/model/types.ts';
 import type { Checker } from '../../../../harness/core/model/verdict.ts';
 import { defined } from '../../../../harness/core/util/defined.ts';
-import type { ContractDefinition, Given, PatternDefinition, Plan, ScenarioDefinition } from '../definition.ts';
+import type { ContractDefinition, Given, Plan, ScenarioDefinition } from '../definition.ts';
+import type { CheckablePattern } from '../search.ts';
 import { onBusyHost } from '../time/busy-host.ts';
 import type { Sequences } from './definition.ts';
 import type { Scale } from './draw.ts';
@@ -32,7 +33,7 @@ export const sequencesPattern = <Promises, Move>({
   model,
   sequences,
   ...texts
-}: SequencesScenario<Promises, Move>): PatternDefinition<Promises> => ({
+}: SequencesScenario<Promises, Move>): CheckablePattern<Promises> => ({
   id: `${mechanism}/generated`,
   title: 'Generated sequences',
   card: {

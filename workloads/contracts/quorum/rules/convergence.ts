@@ -9,10 +9,10 @@ import { endOf, isOk } from '../../parts/history.ts';
 import { callsOf, hasSucceeded } from '../../parts/hooks.ts';
 import { limit, transitMargin } from '../../parts/limits.ts';
 import { lastFaultChange } from '../../parts/rows/reads.ts';
-import { faultsOf, overlaps } from '../../parts/rows/timeline.ts';
+import { overlaps } from '../../parts/rows/timeline.ts';
 import { type Promises, storageOf } from '../options.ts';
 import { missedAddsIn } from './sets.ts';
-import { isUpdate, noiseAfterPartition } from './sides.ts';
+import { disturbancesOf, isUpdate, noiseAfterPartition } from './sides.ts';
 
 /** A key whose replicas had not converged when `read` began. */
 interface Divergence {
@@ -50,7 +50,7 @@ export function divergencesOf(history: History, given: Given<Promises>): Diverge
 }
 
 function quietReadsOf(history: History): QuietReads[] {
-  const faults = faultsOf(history);
+  const faults = disturbancesOf(history);
   const updates = history.operations.filter(isUpdate);
   const states = new Map<string | undefined, KeyState>();
   const groups = new Map<string, QuietReads>();

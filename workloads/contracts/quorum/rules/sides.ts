@@ -13,6 +13,8 @@ import type { Given } from '../../parts/definition.ts';
 import { endOf, type Injected, injected, isOk } from '../../parts/history.ts';
 import { limit, type Measurement, noiseOf, transitMargin } from '../../parts/limits.ts';
 import { damagedMinority } from '../../parts/minority.ts';
+import { remembered } from '../../parts/remembered.ts';
+import { removalsOf } from '../../parts/replicas/membership.ts';
 import { lastFaultChange } from '../../parts/rows/reads.ts';
 import { faultsOf, isActive, overlaps } from '../../parts/rows/timeline.ts';
 import { type Promises, storageOf } from '../options.ts';
@@ -21,6 +23,11 @@ export const isUpdate = ({ action }: Pick<Operation, 'action'>): boolean => ['wr
 
 /** The steps record this when a partition is in place, and again before they heal it. Data: its side. */
 export const inPlaceNote = 'partition-in-place';
+
+/** Lists the faults, and the times in which a node may not have been a member. No promised time runs during those. */
+export const disturbancesOf = remembered((history: History): Injected[] =>
+  [...faultsOf(history), ...removalsOf(history)].sort((a, b) => a.from - b.from),
+);
 
 interface Partition extends Interval {
   readonly fault: Injected;
@@ -61,7 +68,9 @@ export const availability = (given: Given<Promises>): Checker =>
 function outageIn(history: History, partition: Partition, given: Given<Promises>): Measurement | undefined {
   const { replicas, readQuorum, writeQuorum } = given.promises;
   const enough = storageOf(given).length - replicas + Math.max(readQuorum, writeQuorum);
-  const faults = faultsOf(history).filter((other) => other.id !== partition.fault.id && overlaps(other, partition));
+  const faults = disturbancesOf(history).filter(
+    (other) => other.id !== partition.fault.id && overlaps(other, partition),
+  );
   const damaged = damagedMinority(history, given.promises, partition.to);
   const isUndamaged = (node: NodeId): boolean => !damaged.includes(node);
   const requests = partition.requests.filter(

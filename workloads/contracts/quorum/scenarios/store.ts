@@ -27,6 +27,8 @@ interface QuorumScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
   readonly repair?: 'automatic' | 'hook';
   /** `repair` is called in the background. Most scenarios need their replicas to stay behind. */
   readonly withRepairs?: true;
+  /** It calls `leave`, after which a node may exit. */
+  readonly changesMembers?: true;
   steps(store: Store): Promise<string>;
 }
 
@@ -35,6 +37,7 @@ export const scenario = ({
   timeouts,
   repair: wanted,
   withRepairs,
+  changesMembers,
   steps,
   ...rest
 }: QuorumScenario): ScenarioDefinition<Promises> => ({
@@ -47,6 +50,7 @@ export const scenario = ({
     return {
       duration: seconds(5) + timeouts * timeout + (repair === 'automatic' ? repairedWithin : 0),
       nemeses: nemeses(promises),
+      acceptedCrashes: changesMembers && given.has('leave') ? storageOf(given) : [],
       adapt: withPartialWrites,
       shows: ['availableWithin', ...(repair === 'automatic' ? ['repairedWithin'] : [])],
       async steps(controls) {

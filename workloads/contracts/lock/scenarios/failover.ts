@@ -1,0 +1,111 @@
+/** The search on a replicated lock. Its load consists of *contests*: an owner takes a new lock, while a rival at each node asks for it. */
+
+import { hasErrorKind } from '../../../../harness/core/measure/outcomes.ts';
+import { seconds } from '../../../../harness/core/model/define.ts';
+import type { Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
+import { nodeOfClient } from '../../../search/load.ts';
+import { needsPromise, type ScenarioDefinition } from '../../parts/definition.ts';
+import { isOk } from '../../parts/history.ts';
+import { failoverNemeses, failoverOf, reactionTimeOf, replicasAmong } from '../../parts/replicas/failover.ts';
+import { generate } from '../../parts/search.ts';
+import type { Promises } from '../options.ts';
+import { isGrant } from '../rules/holds.ts';
+import { readingGrants } from './grant.ts';
+import { type Locks, locksOf, tryOperations } from './scenario.ts';
+
+/** Each waiter may block a thread of its node. */
+const maxRivalsPerNode = 8;
+/** A round waits for its contests, so none lasts for several leases that are longer than this. */
+const shortLease = seconds(5);
+/** The share of rivals that ask just after the first owner. */
+const earlyShare = 0.3;
+
+export const failover: ScenarioDefinition<Promises> = {
+  name: 'failover',
+  about:
+    'Owners hold and renew locks through drawn rounds of outages, long partitions, late messages and crashes. Rivals ask for them at every node.',
+  needs: [needsPromise('failsOver')],
+  plan: ({ promises, has }) => ({
+    duration: 0,
+    nemeses: failoverNemeses(promises),
+    shows: ['one-holder'],
+    adapt: readingGrants,
+    async steps(controls) {
+      const { cluster, clientNodes } = controls;
+      const locks = locksOf(controls, promises, has('write'));
+      await tryOperations(locks);
+      const contests = createContests(locks, has('renew'));
+      const proof = await generate(locks, {
+        ...failoverOf(locks, promises, {
+          nodes: replicasAmong(cluster.nodes, clientNodes),
+          write: contests.begin,
+          probe: (node) => locks.visit(locks.newKey(), node),
+        }),
+        operate: (client, route) => contests.begin(route?.node ?? nodeOfClient(clientNodes, client)),
+        rate: 6,
+        verify: contests.finish,
+      });
+      await contests.finish();
+      return proof;
+    },
+  }),
+};
+
+interface Contests {
+  /** Resolves with the answer to the first owner. The contest goes on in the background, and whoever has the lock keeps it until its end. */
+  begin(node: NodeId): Promise<Operation>;
+  /** Waits for the end of all contests. */
+  finish(): Promise<void>;
+}
+
+function createContests(locks: Locks, canRenew: boolean): Contests {
+  const { promises, lease, clientNodes, random, now, sleep, use } = locks;
+  const reaction = reactionTimeOf(promises);
+  const outlastsLeases = canRenew && lease <= shortLease;
+  // A hold should outlast a failover, and a wait the waiter's own lease.
+  const longestHold = outlastsLeases ? 3 * Math.max(lease, reaction) : Math.min(3 * reaction, 1.2 * lease);
+  const openRequests = new Set<{ readonly node: NodeId }>();
+  const running: Promise<void>[] = [];
+
+  /** Keeps a grant until then, but at least for long enough that a second one shows. */
+  async function keep(grant: Operation, end: Nanos): Promise<void> {
+    if (locks.canWrite) await use('write', grant);
+    while (canRenew && now() + lease / 3 < end) {
+      await sleep(lease / 3);
+      const renewal = await use('renew', grant);
+      if (!isOk(renewal)) break;
+    }
+    await sleep(Math.max(locks.moment, end - now()));
+    if (locks.canWrite) await use('write', grant);
+    await use('release', grant);
+  }
+
+  /** Asks until the lock is granted, and for the last time after `end`. */
+  async function challenge(key: string, node: NodeId, end: Nanos): Promise<void> {
+    await sleep(random.chance(earlyShare) ? locks.moment : random.unit() * (end - now()));
+    while ([...openRequests].filter((open) => open.node === node).length < maxRivalsPerNode) {
+      const request = { node };
+      openRequests.add(request);
+      const answer = await (outlastsLeases ? locks.askPatiently(key, node) : locks.ask(key, node));
+      openRequests.delete(request);
+      if (isGrant(answer)) return keep(answer, end);
+      // A request that has timed out may still wait in the service.
+      if (answer.calledAt > end || hasErrorKind(answer.completion, 'timeout')) return;
+      await sleep(longestHold / 6);
+    }
+  }
+
+  return {
+    begin(node) {
+      const key = locks.newKey();
+      const end = now() + random.unit() * longestHold;
+      const first = locks.ask(key, node);
+      running.push(first.then((answer) => (isGrant(answer) ? keep(answer, end) : undefined)));
+      running.push(...clientNodes.map((other) => challenge(key, other, end)));
+      return first;
+    },
+    async finish() {
+      await Promise.all(running.splice(0));
+    },
+  };
+}
