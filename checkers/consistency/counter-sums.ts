@@ -36,7 +36,7 @@ function check(history: History): Verdict {
     .map((read) => anomaly('wrong-sum', 'Wrong sum', read, `in its final read, but the adds sum to ${expected}`));
   const anomalies = [
     ...wrong.slice(0, maxListed),
-    ...reads.flatMap((read) => outOfBounds(read, adds)).slice(0, maxListed),
+    ...outOfBounds(reads, adds).slice(0, maxListed),
   ];
   const silent = clientNodesOf(history).filter((node) => !finalReads.has(node));
   const text = `${adds.length} adds, ${indefinite.length} with unknown outcome; expected final value: ${expected}`;
@@ -52,20 +52,29 @@ const valueRead = ({ completion }: Operation): number =>
 
 /** The certain sum plus every subset of the indefinite amounts. */
 function possibleSums(certain: number, indefinite: readonly number[]): ReadonlySet<number> {
-  let sums = new Set([certain]);
-  for (const amount of indefinite) {
-    if (amount !== 0) sums = new Set([...sums, ...[...sums].map((sum) => sum + amount)]);
-  }
+  const sums = new Set([certain]);
+  for (const amount of indefinite) for (const sum of [...sums]) sums.add(sum + amount);
   return sums;
 }
 
-function outOfBounds(read: Operation, adds: readonly Operation[]): Anomaly[] {
-  const begun = adds.filter(({ calledAt }) => calledAt <= (read.returnedAt ?? 0)).map(amountOf);
-  const upper = begun.reduce((sum, amount) => sum + Math.max(0, amount), 0);
-  const lower = begun.reduce((sum, amount) => sum + Math.min(0, amount), 0);
-  const value = valueRead(read);
-  if (value >= lower && value <= upper) return [];
-  return [anomaly('impossible-sum', 'Impossible sum', read, `when the adds allowed only ${lower} to ${upper}`)];
+/** Finds the reads outside the sums of the adds that had begun when they returned. */
+function outOfBounds(reads: readonly Operation[], adds: readonly Operation[]): Anomaly[] {
+  const endOf = ({ returnedAt = 0 }: Operation): number => returnedAt;
+  const notBegun = adds.toSorted((a, b) => b.calledAt - a.calledAt);
+  const found = new Map<Operation, Anomaly>();
+  let lower = 0;
+  let upper = 0;
+  for (const read of reads.toSorted((a, b) => endOf(a) - endOf(b))) {
+    while ((notBegun.at(-1)?.calledAt ?? Number.POSITIVE_INFINITY) <= endOf(read)) {
+      const amount = amountOf(notBegun.pop() as Operation);
+      lower += Math.min(0, amount);
+      upper += Math.max(0, amount);
+    }
+    const value = valueRead(read);
+    if (value >= lower && value <= upper) continue;
+    found.set(read, anomaly('impossible-sum', 'Impossible sum', read, `when the adds allowed only ${lower} to ${upper}`));
+  }
+  return reads.flatMap((read) => found.get(read) ?? []);
 }
 
 const anomaly = (kind: string, title: string, read: Operation, limit: string): Anomaly => ({

@@ -130,7 +130,7 @@ function replicasOf(
 }
 
 /**
- * Lists the checkers that can judge a history without its final reads. One that cannot fails or throws on the first operations, which
+ * Lists the checkers that can check a history without its final reads. One that cannot fails or throws on the first operations, which
  * end with a write that nobody has read. Every checker still sees the whole run.
  */
 function earlyCheckersAmong(checkers: readonly Checker[], opening: History): Checker[] {
