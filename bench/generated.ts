@@ -3,7 +3,9 @@
  * duration. The goals are twice the leader changes of 0.10.0, and for ten times the duration at most three times the memory and ten
  * times the CPU time. It needs Docker and go.
  *
- *   npm run bench -- generated [--minutes 1] [--against BUILT_CLONE_OF_0.10.0]
+ * `--transactions` takes PostgreSQL at SERIALIZABLE instead. The goals are then ten times the memory and twelve times the CPU time.
+ *
+ *   npm run bench -- generated [--minutes 1] [--against BUILT_CLONE_OF_0.10.0 | --transactions]
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
@@ -26,14 +28,23 @@ interface Figures {
 const writeUsage = `data:text/javascript,import { writeFileSync } from 'node:fs';
   process.on('exit', () => writeFileSync('usage.json', JSON.stringify(process.resourceUsage())));`;
 
-const { values } = parseArgs({ options: { minutes: { type: 'string', default: '1' }, against: { type: 'string' } } });
+const { values } = parseArgs({
+  options: {
+    minutes: { type: 'string', default: '1' },
+    against: { type: 'string' },
+    transactions: { type: 'boolean' },
+  },
+});
+if (values.transactions && values.against !== undefined)
+  throw new Error('Give `--against` or `--transactions`, not both.');
+const test = values.transactions ? 'db/generated' : 'kv/generated';
 const minutes = Number(values.minutes);
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-bench-'));
 const example = join(folder, 'example');
 
-await provideImages(['node:lts-slim'], console.log);
-cpSync(join(root, 'examples/etcd'), example, { recursive: true });
-execFileSync('sh', ['build.sh', '3.5.36'], { cwd: example, stdio: 'pipe' });
+await provideImages([values.transactions ? 'postgres:15' : 'node:lts-slim'], console.log);
+cpSync(join(root, values.transactions ? 'bench/transactions' : 'examples/etcd'), example, { recursive: true });
+if (!values.transactions) execFileSync('sh', ['build.sh', '3.5.36'], { cwd: example, stdio: 'pipe' });
 const short = measure(root, minutes);
 const long = measure(root, 10 * minutes);
 console.log(
@@ -55,7 +66,7 @@ function measure(clone: string, length: number): Figures {
   cpSync(example, project, { recursive: true });
   mkdirSync(join(project, 'node_modules'));
   symlinkSync(clone, join(project, 'node_modules/pitchpole'));
-  const command = ['run', 'kv/generated', '--seed', '1', '--duration', `${length}m`, '--results', 'results'];
+  const command = ['run', test, '--seed', '1', '--duration', `${length}m`, '--results', 'results'];
   const words = ['--import', writeUsage, join(clone, 'dist/cli/main.js'), ...command];
   execFileSync(process.execPath, words, { cwd: project, stdio: 'inherit' });
 

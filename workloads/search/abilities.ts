@@ -76,7 +76,7 @@ export function abilitiesOf(controls: StepControls, generation: Generation): Abi
       })),
     ),
     hasLastingFaults: generation.hasLastingFaults === true,
-    needsSingleFaults: isReplicated && (!replicas.electsLeader || generation.promisesTimes === true),
+    needsSingleFaults: isReplicated && (!replicas.electsLeader || generation.needsSingleFaults === true),
     hasBackends: (generation.backends ?? []).length > 0,
     isReplicated,
     electsLeader: replicas?.electsLeader === true,

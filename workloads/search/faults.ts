@@ -27,6 +27,10 @@ export function survivedCrashes(promises: {
   return promises.repairsTornWrites ? ['kill', 'power', 'torn-write'] : ['kill', 'power'];
 }
 
+/** Says so if the search may crash no replica. */
+export const unpromisedCrashes = ({ survives }: { readonly survives: string }): string[] =>
+  survives === 'nothing' ? ["no replica was killed (`survives`: 'nothing')"] : [];
+
 /** Each nemesis on each target: a node, a service, `primary` or `all`. */
 export const onEach = (
   { tryInject }: StepControls,

@@ -21,8 +21,8 @@ export interface Generation {
   readonly faults: readonly FaultChoice[];
   /** After one of them, the promises may allow fewer faults. The other kinds of round then have their turn first. */
   readonly hasLastingFaults?: boolean;
-  /** Some promises hold only under one of them alone, such as the time of a failover. Default: false. */
-  readonly promisesTimes?: boolean;
+  /** Gives them more rounds, because only they test some promises, such as the time of a failover. Default: false. */
+  readonly needsSingleFaults?: boolean;
   readonly hooks: readonly RandomHook[];
   /** How long the service takes to react to a fault, such as an election timeout. Faults are shorter and longer than this. */
   readonly reactsWithin: Nanos;

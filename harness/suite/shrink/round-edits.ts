@@ -56,8 +56,12 @@ export const fewerOperations = (rounds: readonly Round[]): Edit[] =>
     if (ending !== 'read') changes.push({ ending: 'read' });
     const ofSteps = steps.flatMap((step) => {
       const { move } = step;
+      const place = `${stream}.${step.stream}`;
+      // Held messages come with dozens of reads, and often only keep the node away.
+      if (move.do === 'hold')
+        return editOf(place, step, { move: { do: 'leave', by: 'partition', othersReturn: false } }, 1.5);
       if (move.do !== 'send' || move.count <= 1) return [];
-      return editOf(`${stream}.${step.stream}`, step, { move: { ...move, count: Math.ceil(move.count / 3) } }, 0.5);
+      return editOf(place, step, { move: { ...move, count: Math.ceil(move.count / 3) } }, 0.5);
     });
     return [...changes.map((change) => editOf(`${stream}`, round, change, 1.5)), ...ofSteps];
   });

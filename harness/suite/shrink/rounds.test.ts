@@ -58,6 +58,12 @@ test('a failure that recurs with one timing in four still becomes short', async 
   expect(smallest?.operations).toBeLessThanOrEqual(50);
 });
 
+test('held messages become a plain cut, if that fails with fewer operations', async () => {
+  const rounds: Round[] = [{ ...roundOf(1), steps: [{ ...stepOf(1), move: { do: 'hold' } }] }];
+  const { smallest } = await shrinkRounds({ ...original, rounds }, needing([1], 1));
+  expect(smallest?.rounds[0]?.steps[0]?.move).toMatchObject({ do: 'leave', by: 'partition' });
+});
+
 test('it ends when nothing helps, or when the time is over', async () => {
   expect(await shrinkRounds(original, needing([], 0))).toMatchObject({ smallest: undefined, finished: true });
   expect(await shrinkRounds(original, { ...needing([], 1), hasTime: () => false })).toMatchObject({

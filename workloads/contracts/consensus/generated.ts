@@ -54,7 +54,7 @@ async function steps(group: Group, given: Given<Promises>): Promise<string> {
   return runSearch(group, {
     ...common,
     operate,
-    promisesTimes: given.promises.failoverWithin !== undefined || given.promises.stableLeader === true,
+    needsSingleFaults: given.promises.failoverWithin !== undefined || given.promises.stableLeader === true,
     replicas: { ...common.replicas, provesOutageAfter: outageMargin * longestOutage(given) },
   });
 }

@@ -1,7 +1,8 @@
 /** After the faults, the group returns every acknowledged key, and commits a write. */
+import { runsWith } from '../../../harness/core/model/revision.ts';
 import type { RecoveryControls } from '../../../harness/core/model/steps.ts';
 import type { Invocation, NodeId } from '../../../harness/core/model/types.ts';
-import { successesOf } from '../parts/history.ts';
+import { isOk, successesOf } from '../parts/history.ts';
 import { hasWorked } from '../parts/restarts.ts';
 import { unusedKey } from '../parts/rows/key-names.ts';
 import { rereadMissing } from '../parts/rows/lost-writes.ts';
@@ -13,7 +14,8 @@ export async function recover(controls: RecoveryControls): Promise<void> {
   const writes = successesOf(soFar(), 'write', 'append');
   if (writes.length === 0) return;
   // Followers may refuse, so each request starts at the node that served the last one.
-  let lastServing = 0;
+  const lastServed = runsWith('storedRounds', soFar().header) ? soFar().operations.findLast(isOk) : undefined;
+  let lastServing = lastServed === undefined ? 0 : Math.max(0, clientNodes.indexOf(lastServed.node));
   async function serve(invocationOf: () => Invocation): Promise<void> {
     const start = lastServing;
     const nodeOf = (attempt: number): NodeId => clientNodes[(start + attempt) % clientNodes.length] as NodeId;

@@ -5,7 +5,13 @@ import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Nanos, NodeId, Operation } from '../../../../harness/core/model/types.ts';
 import { addCoverage, coverageNote, searchCoverageOf } from '../../../../harness/core/search/coverage.ts';
 import { noTrials } from '../../../../harness/core/search/trials.ts';
-import { type FaultChoice, nemesesOfReplicas, onEach, survivedCrashes } from '../../../search/faults.ts';
+import {
+  type FaultChoice,
+  nemesesOfReplicas,
+  onEach,
+  survivedCrashes,
+  unpromisedCrashes,
+} from '../../../search/faults.ts';
 import type { Generation } from '../../../search/generation.ts';
 import { clientsFor } from '../../../search/load.ts';
 import { type Need, needsPromise, severalNodes } from '../definition.ts';
@@ -69,13 +75,13 @@ export function failoverOf(
       ...onEach(controls, crashes, ['all', ...nodes]),
     ],
     // Only the single faults keep both sides of a partition under load for long.
-    promisesTimes: true,
+    needsSingleFaults: true,
     hooks: [],
     crashes: { targets: () => ['all', ...nodes], nemeses: () => crashes },
     replicas: {
       nodes: () => nodes,
       crashes: () => crashes,
-      unpromised: crashes.length > 0 ? [] : ["no replica was killed (`survives`: 'nothing')"],
+      unpromised: unpromisedCrashes(promises),
       shortestPartition: 2 * (promises.electionTimeout ?? seconds(5)),
       electsLeader: true,
       servesWithin: 4 * reactsWithin,

@@ -8,7 +8,7 @@ import type { History, Nanos } from '../../../../harness/core/model/types.ts';
 import { abstained, type Checker } from '../../../../harness/core/model/verdict.ts';
 import { assert } from '../../../../harness/core/util/errors.ts';
 import { hookAction, memberHooks } from '../../../../harness/service/hooks.ts';
-import { type FaultChoice, isolating, onEach, survivedCrashes } from '../../../search/faults.ts';
+import { type FaultChoice, isolating, onEach, survivedCrashes, unpromisedCrashes } from '../../../search/faults.ts';
 import type { Generation, Replicas } from '../../../search/generation.ts';
 import { nodeOfClient } from '../../../search/load.ts';
 import { runSearch } from '../../../search/search.ts';
@@ -55,6 +55,8 @@ export async function searchWorkload(plain: StepControls, given: Given): Promise
     rate: Math.min(usualRate, scenario.rate),
     reactsWithin: electionTimeout ?? reactionOfOneNode,
     faults: singleFaults(controls, promises),
+    // Only those keep both sides of a partition under load for long.
+    needsSingleFaults: true,
     hooks: chores.map((action) => () => controls.hook({ action, input: null, node: random.pick(clientNodes) })),
     verify: verifying(controls, given, access),
     isExhausted: workload.isExhausted,
@@ -121,7 +123,8 @@ function replicasOf(
     nodes: () => cluster.nodes,
     crashes: () => survivedCrashes(promises),
     damages: promisedDamages(promises),
-    unpromised: unpromisedDamages(promises),
+    unpromised: [...unpromisedCrashes(promises), ...unpromisedDamages(promises)],
+    shortestPartition: 2 * electionTimeout,
     electsLeader: true,
     servesWithin: 4 * electionTimeout,
     writeAt: (nodes) => clientNodes.filter((node) => nodes.includes(node)).map(write),
