@@ -60,6 +60,12 @@ const code = await runProgram(process.argv.slice(2), {
 // A command that a broken pipe cut short has not passed.
 const wasCutShort = code === exitCodes.interrupted || (code === 0 && signalExitCode === brokenPipeExitCode);
 process.exitCode = wasCutShort ? signalExitCode : code;
+// A driver that the config has left open would keep the process alive.
+if (command === 'run' || command === 'replay') setTimeout(exitAfterOutput, 10_000).unref();
+
+function exitAfterOutput(): void {
+  process.stdout.write('', () => process.stderr.write('', () => process.exit()));
+}
 
 /** Stops a command that can be interrupted. Any other command runs to its end and keeps its own exit code. */
 function onBrokenPipe(): void {

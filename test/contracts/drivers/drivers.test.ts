@@ -51,6 +51,22 @@ test('a session that opens too late gets no operation, and is closed', async () 
   expect(events).toEqual(['closed']);
 });
 
+test('a session is closed when its operation times out, and again when that has ended', async () => {
+  const events: string[] = [];
+  const slow = {
+    async ask() {
+      await new Promise((resolve) => setTimeout(resolve, 350));
+      events.push('ended');
+      throw new Error('late');
+    },
+    close: () => events.push('closed'),
+  };
+  let opened = 0;
+  const open = (call: ContractCall) => (opened++ > 0 ? sessions.open(call) : slow);
+  await play(serviceOf(logWith({ open }), { timeoutMs: 100 }), 'sim', kill);
+  expect(events).toEqual(['closed', 'ended', 'closed']);
+});
+
 test("a driver's refused connection leaves the outcome unknown, even if the operation asked for no address", async () => {
   const append = ({ input }: ContractCall<string>) => new Driver('n1:7000').ask<number>('append', input);
   const poll = ({ input }: ContractCall<number>) => new Driver('n1:7000').ask<[]>('poll', input);

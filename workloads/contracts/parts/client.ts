@@ -74,14 +74,13 @@ export function clientsOf(
       const usualMs = settings.timeoutMs * (invocation.isPatient ? patientFactor : 1);
       const timeoutMs = user.isHook ? Math.ceil(hookTimeout / 1e6) : usualMs + extraMs;
       const limit = user.isHook ? hookTimeout : requestsPerCall * timeoutMs * 1e6;
-      const performWith = (opened: unknown): Promise<Completion> => {
+      const performWith = (opened: unknown, onEnd?: () => void): Promise<Completion> => {
         const tooLate = new Promise<Completion>((resolve) =>
           connection.after(limit, () => resolve(undecided(user, `no answer within ${formatDuration(limit)}`))),
         );
-        return Promise.race([
-          perform(connection, user, invocation, { ...settings, timeoutMs }, shaped, opened),
-          tooLate,
-        ]);
+        const running = perform(connection, user, invocation, { ...settings, timeoutMs }, shaped, opened);
+        if (onEnd !== undefined) running.then(onEnd, onEnd);
+        return Promise.race([running, tooLate]);
       };
       if (inSession === undefined || user.isHook) return performWith(undefined);
       const use = { connection, invocation, rule: user, settings, openWithin: limit };

@@ -18,6 +18,7 @@ const callers = new AsyncLocalStorage<{ readonly routes: Routes; readonly reach:
 const liveRoutes = new Set<Routes>();
 const directSockets = new WeakSet<Socket>();
 let isInstalled = false;
+let hasConfined = false;
 
 export const isLoopback = (host: string): boolean => host === loopback || host === 'localhost';
 
@@ -31,14 +32,16 @@ export function addRoutes(routes: Routes): () => void {
   liveRoutes.add(routes);
   return () => {
     liveRoutes.delete(routes);
-    // Tracking contexts slows all promises down, also those of a later simulation.
-    if (liveRoutes.size === 0) callers.disable();
+    // Tracking contexts slows all promises down, also those of a later simulation. But a driver that outlives its run must stay confined.
+    if (liveRoutes.size === 0 && !hasConfined) callers.disable();
   };
 }
 
 /** Runs `work`, and all that it starts, with the names of one run. */
-export const withRoutes = <Result>(routes: Routes, reach: Reach, work: () => Result): Result =>
-  callers.run({ routes, reach }, work);
+export function withRoutes<Result>(routes: Routes, reach: Reach, work: () => Result): Result {
+  hasConfined ||= reach === 'own-containers';
+  return callers.run({ routes, reach }, work);
+}
 
 /** Connects to a loopback port, whatever the routes say. */
 export function connectDirectly(port: number): Socket {

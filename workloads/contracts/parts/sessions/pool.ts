@@ -48,6 +48,11 @@ export class SessionPool {
     for (const idle of this.#at(session.node).filter(isIdle)) this.#close(idle);
   }
 
+  /** Closes a session again if it was closed during an operation, whose retry may have reconnected it. */
+  keepClosed(session: Session): void {
+    if (!this.#sessions.has(session)) this.#close(session);
+  }
+
   async closeAll(): Promise<void> {
     for (const session of this.#sessions) this.#close(session);
     await Promise.all(this.#closing);

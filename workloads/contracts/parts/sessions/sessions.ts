@@ -22,8 +22,15 @@ export interface SessionUse {
   readonly openWithin: Nanos;
 }
 
-/** Performs an operation with a session. If none opens in time, the operation is never called, and so has failed. */
-export type InSession = (use: SessionUse, perform: (session: unknown) => Promise<Completion>) => Promise<Completion>;
+/**
+ * Performs an operation with a session. If none opens in time, the operation is never called, and so has failed.
+ *
+ * @param perform calls `onEnd` when the user's function has ended, which may be after its timeout
+ */
+export type InSession = (
+  use: SessionUse,
+  perform: (session: unknown, onEnd: () => void) => Promise<Completion>,
+) => Promise<Completion>;
 
 const poolOf = perRun(({ stack }) => {
   const pool = new SessionPool();
@@ -48,7 +55,7 @@ export function sessionsOf(owner: string, client: WithSession): InSession | unde
     });
     const completion: Completion =
       opening.kind === 'open'
-        ? await perform(opening.value)
+        ? await perform(opening.value, () => pool.keepClosed(session))
         : { type: 'fail', error: `\`open\` failed: ${opening.error}`, kind: 'unreachable' };
     pool.giveBack(session, invocation, rule, completion);
     return completion;
