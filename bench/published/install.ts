@@ -8,8 +8,7 @@ import type { ImageRecipe } from '../../harness/core/model/target.ts';
 import type { Case, Release } from './case.ts';
 
 const kit = fileURLToPath(new URL('./kit', import.meta.url));
-const javaModules =
-  'java.base,java.logging,java.naming,java.net.http,java.security.jgss,java.security.sasl,jdk.httpserver,jdk.management,jdk.unsupported';
+const javaModules = 'java.se,jdk.httpserver,jdk.management,jdk.unsupported';
 const npmFlags = ['--ignore-scripts', '--no-audit', '--no-fund', '--legacy-peer-deps'];
 const cargoManifest = `[package]
 name = "server"
@@ -93,7 +92,7 @@ export function install(one: Case, release: Release): Installed {
     cpSync(join(root, 'target/release/server'), join(app, 'server'));
   }
   if (KIND === 'maven') {
-    const runtime = join(root, '../jre');
+    const runtime = join(root, '../java-se');
     if (!existsSync(runtime)) {
       run('jlink', '--add-modules', javaModules, '--output', runtime);
       // An archive of the classes shortens each start.

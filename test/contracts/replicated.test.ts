@@ -51,7 +51,7 @@ describe('a lock whose lease runs during the wait', () => {
     expect(await play(lockOf('waits grants-expired'), 'failover', [load])).toEqual(['expired-grant']);
   });
 
-  it('passes if it checks that lease', async () => {
+  it('passes if it checks that lease', { tags: ['release'] }, async () => {
     expect(await play(lockOf('waits'), 'failover', [load])).toEqual([]);
   });
 });

@@ -20,8 +20,17 @@ export const python = (...args: string[]): SystemContainer => ({
 
 export const java = (): SystemContainer => ({
   ...app,
-  mounts: [...app.mounts, { from: new URL('../../jre', import.meta.url), to: '/jre' }],
+  mounts: [...app.mounts, { from: new URL('../../java-se', import.meta.url), to: '/jre' }],
   command: ['/jre/bin/java', '-XX:TieredStopAtLevel=1', '-cp', '/app:/app/jars/*', 'Server'],
+});
+
+const smallJvm = `/jre/bin/java -Xmx200m -XX:+UseSerialGC -XX:TieredStopAtLevel=1
+  -Dsun.net.httpserver.nodelay=true -Djava.net.preferIPv4Stack=true -cp /app:/app/jars/* Server`;
+
+/** One node of a cluster in Java. */
+export const smallJava = (...args: string[]): SystemContainer => ({
+  ...java(),
+  command: [...smallJvm.split(/\s+/), ...args],
 });
 
 /** A program of a case of the kind `conda`. */

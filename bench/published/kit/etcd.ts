@@ -1,27 +1,35 @@
 /** What the cases of etcd share: its containers, and its keys as registers. */
-import { consensus, defineService, type Json, type SystemContainer, type Target } from 'pitchpole';
+import { type Contract, consensus, defineService, type Json, type SystemContainer, type Target } from 'pitchpole';
 import { go } from './containers.ts';
 
 type Hooks = NonNullable<Parameters<typeof consensus>[0]['hooks']>;
 
-export function member(node: string, nodes: readonly string[]): SystemContainer {
+export const member = (node: string, nodes: readonly string[]): SystemContainer => withFlags(go, node, nodes);
+
+function withFlags(program: typeof go, node: string, nodes: readonly string[]): SystemContainer {
   const flags = `--name ${node} --data-dir /data/etcd
     --listen-peer-urls http://0.0.0.0:2380 --initial-advertise-peer-urls http://${node}:2380
     --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://${node}:2379
     --initial-cluster ${nodes.map((id) => `${id}=http://${id}:2380`)}`;
-  return { ...go(...flags.split(/\s+/)), ports: [2379], dataFolder: '/data' };
+  return { ...program(...flags.split(/\s+/)), ports: [2379], dataFolder: '/data' };
 }
 
-export const cluster = (hooks: Hooks): Target =>
+/** @param program starts etcd with these flags */
+export const threeMembers = (contract: Contract, program = go): Target =>
   defineService({
     name: 'service',
     nodes: 3,
-    container: member,
+    container: (node, nodes) => withFlags(program, node, nodes),
     inspect: async (at) =>
       (await fetch(`http://${at}/v3/maintenance/status`, { method: 'POST' })).json() as Promise<Json>,
     leads: ({ leader, header, raftTerm }) =>
       !!leader && leader === Object(header).member_id && { term: Number(raftTerm) },
-    implements: consensus({
+    implements: contract,
+  });
+
+export const cluster = (hooks: Hooks): Target =>
+  threeMembers(
+    consensus({
       electionTimeout: '2s',
       survives: 'power-loss',
       hooks,
@@ -43,4 +51,4 @@ export const cluster = (hooks: Hooks): Target =>
         delete: ({ key, post }) => post('/v3/kv/deleterange', { key: btoa(key) }),
       },
     }),
-  });
+  );
