@@ -21,7 +21,7 @@ import { checkExports } from '../service/modules/check-exports.ts';
 import { resolveModule } from '../service/modules/module.ts';
 import { layoutOf } from '../service/nodes.ts';
 import { tryRead, withShapeCheck } from '../service/read-shapes.ts';
-import type { SelfContainedClient } from '../service/self-contained-client.ts';
+import { type SelfContainedClient, withClientReadiness } from '../service/self-contained-client.ts';
 import type { Service } from '../service/service.ts';
 import { statusHooks } from '../service/status.ts';
 import { resolveStubs } from '../service/stubs/stubs.ts';
@@ -66,14 +66,14 @@ export function defineService(
     );
   }
   const { services, isClientNode, ...nodes } = layoutOf(service);
-  const { leads, ...status } = statusHooks(service, isClientNode);
+  const members = Object.values(services).flat();
+  const { leads, ...status } = statusHooks(withClientReadiness(service, members, isClientNode), isClientNode);
   const stubs = resolveStubs(service.stubs ?? {});
   if (users !== undefined) validateUsers(users);
   const http = settingsOf(service.http, users);
   const contracts = contractsOf(service.implements);
   const application = service.suite === undefined ? applicationOf(service) : applicationOfSuite(service);
   const workload = application && workloadOf(actionsWorkload(name), application);
-  const members = Object.values(services).flat();
   const helperIds = (): string[] => Object.keys(helpers?.(members, reference) ?? {});
   if (service.accept !== undefined) {
     validateAccepted(service.accept, {

@@ -19,6 +19,7 @@ test.each([
     register: async () => 0,
     isOpen: () => true,
     end() {},
+    logOut() {},
   };
   const cluster = { node: 'n1', address: () => 'unused' } as unknown as Connection;
   const client = clientsOf(async () => session)({ add: incrementCounter })(cluster, {});

@@ -52,7 +52,9 @@ export async function connect(address: string, timeoutMs = 2000, login = catalog
   });
   const register = async (key: string): Promise<Json> =>
     (await query('select v from t.registers where k = ?', key))[0]?.v ?? null;
-  return { query, register, isOpen: () => isOpen, end };
+  /** Unlike `end`, it leaves no warning in the server's log. */
+  const logOut = (): void => connection.end(end);
+  return { query, register, isOpen: () => isOpen, end, logOut };
 }
 
 export const queryOnce = (address: string, text: string): Promise<Rows> =>

@@ -6,6 +6,7 @@ import type { SelfContainedClient } from '../../../harness/service/self-containe
 import { pauseClient } from '../parts/actions.ts';
 import { sessionClient } from '../parts/session-client.ts';
 import { type SqlTransactionOptions, validate } from './options.ts';
+import { readyByLogin } from './ready.ts';
 import { type Servers, serversOf } from './servers.ts';
 import { createTable } from './table.ts';
 import { type Steps, transact } from './transaction.ts';
@@ -26,7 +27,7 @@ export function sqlTransactions(options: SqlTransactionOptions): { readonly 'txn
   const { isolation, consistency } = options;
   const stateOf = perRun((): { prepared?: Servers & { readonly table: string } } => ({}));
   const prepare: SelfContainedClient['prepare'] = async (connection, nodes) => {
-    const servers = serversOf(connection, nodes, options);
+    const servers = serversOf(connection.stack?.containers ?? new Map(), nodes, options);
     if (servers.login.password !== '') connection.stack?.learnSecret(servers.login.password);
     stateOf(connection).prepared = { ...servers, table: await createTable(connection, servers, isolation) };
   };
@@ -45,5 +46,6 @@ export function sqlTransactions(options: SqlTransactionOptions): { readonly 'txn
       isRefusal: () => false,
     });
   };
-  return { 'txn-list-append': Object.assign(client, { prepare, workloadOptions: { consistency } }) };
+  const readiness = options.protocol === 'mysql' ? { ready: readyByLogin(options) } : {};
+  return { 'txn-list-append': Object.assign(client, { ...readiness, prepare, workloadOptions: { consistency } }) };
 }

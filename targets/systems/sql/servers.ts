@@ -1,8 +1,8 @@
 /** Finds the login and the ports of the database in a run's containers. */
-import type { Connection } from '../../../harness/core/model/target.ts';
+import type { RunningStack } from '../../../harness/core/model/target.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
+import { Refusal } from '../../../harness/core/util/errors.ts';
 import { preferring } from '../../../harness/core/util/preferring.ts';
-import { mistake } from '../../../harness/service/mistakes.ts';
 import { storesIn } from '../../../harness/service/stores/find.ts';
 import { mysqlDialect } from '../mysql/lists.ts';
 import { postgresDialect } from '../postgres/lists.ts';
@@ -17,20 +17,24 @@ export interface Servers {
 }
 
 /** @throws HarnessError if a node has no port or runs another kind of database, or if no user or database is known */
-export function serversOf({ stack }: Connection, nodes: readonly NodeId[], options: SqlTransactionOptions): Servers {
+export function serversOf(
+  containers: RunningStack['containers'],
+  nodes: readonly NodeId[],
+  options: SqlTransactionOptions,
+): Servers {
   const { protocol } = options;
-  const stores = storesIn(stack?.containers ?? new Map());
+  const stores = storesIn(containers);
   const portOf = (node: NodeId): number => {
     const store = stores.find((one) => one.node === node);
-    const port = stack?.containers.get(node)?.ports[0] ?? store?.port;
+    const port = containers.get(node)?.ports[0] ?? store?.port;
     if (port === undefined)
-      throw mistake(
+      throw new Refusal(
         `${node} has no port for SQL clients.`,
         'Add one to its `ports`, or leave it out of `clientNodes`.',
       );
     if (store?.port === port && store.kind !== protocol) {
       const message = `The \`protocol\` is ${protocol}, but ${node} runs ${store.kind} on port ${port}.`;
-      throw mistake(message, 'Change `protocol`, or leave that node out of `clientNodes`.');
+      throw new Refusal(message, 'Change `protocol`, or leave that node out of `clientNodes`.');
     }
     return port;
   };
@@ -43,7 +47,7 @@ export function serversOf({ stack }: Connection, nodes: readonly NodeId[], optio
   const { user = found?.user, password = found?.password ?? '', database = found?.database } = options;
   if (!user || !database) {
     const missing = user ? 'database' : 'user';
-    throw mistake(`The containers' variables name no ${missing}.`, `Give \`${missing}\` to \`sqlTransactions\`.`);
+    throw new Refusal(`The containers' variables name no ${missing}.`, `Give \`${missing}\` to \`sqlTransactions\`.`);
   }
   const dialect = protocol === 'postgres' ? postgresDialect : mysqlDialect;
   return { dialect, login: { user, password, database: String(database) }, ports };

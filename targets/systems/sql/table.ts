@@ -1,7 +1,7 @@
 /** Creates the table of a run, once and before the load. If a fault loses it, the transactions fail from then on. */
 import type { Connection } from '../../../harness/core/model/target.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
-import { errorMessage } from '../../../harness/core/util/errors.ts';
+import { errorMessage, Refusal } from '../../../harness/core/util/errors.ts';
 import { mistake } from '../../../harness/service/mistakes.ts';
 import type { ListSession } from './dialect.ts';
 import type { Servers } from './servers.ts';
@@ -67,7 +67,7 @@ async function createAtAnyNode(connection: Connection, servers: Servers): Promis
     if (denial !== undefined && haveAllAnswered) {
       deniedSince ??= Date.now();
       if (Date.now() - deniedSince >= patienceMs.denied) {
-        throw mistake(
+        throw new Refusal(
           `${denial.node} refused the user \`${login.user}\` in the database \`${login.database}\`: ${errorMessage(denial.error)}.`,
           'Give `sqlTransactions` the `user`, `password` and `database` of a login that may create a table.',
         );
