@@ -34,10 +34,7 @@ function check(history: History): Verdict {
   const wrong = [...finalReads.values()]
     .filter((read) => !sums.has(valueRead(read)))
     .map((read) => anomaly('wrong-sum', 'Wrong sum', read, `in its final read, but the adds sum to ${expected}`));
-  const anomalies = [
-    ...wrong.slice(0, maxListed),
-    ...outOfBounds(reads, adds).slice(0, maxListed),
-  ];
+  const anomalies = [...wrong.slice(0, maxListed), ...outOfBounds(reads, adds).slice(0, maxListed)];
   const silent = clientNodesOf(history).filter((node) => !finalReads.has(node));
   const text = `${adds.length} adds, ${indefinite.length} with unknown outcome; expected final value: ${expected}`;
   const details = { additions: adds.length, open: indefinite.length, certain, reads: reads.length, silent };
@@ -72,7 +69,10 @@ function outOfBounds(reads: readonly Operation[], adds: readonly Operation[]): A
     }
     const value = valueRead(read);
     if (value >= lower && value <= upper) continue;
-    found.set(read, anomaly('impossible-sum', 'Impossible sum', read, `when the adds allowed only ${lower} to ${upper}`));
+    found.set(
+      read,
+      anomaly('impossible-sum', 'Impossible sum', read, `when the adds allowed only ${lower} to ${upper}`),
+    );
   }
   return reads.flatMap((read) => found.get(read) ?? []);
 }

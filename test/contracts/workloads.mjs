@@ -57,6 +57,7 @@ async function answer(request) {
 }
 
 mkdirSync('/data', { recursive: true });
+writeFileSync('/data/server.pid', `${process.pid}`);
 appendFileSync(file, '');
 const recovered = readRecords().flatMap((line) => JSON.parse(line).map(apply));
 if (FLAW === 'takes-over') setInterval(() => forward('/txn', []).catch(() => {}), 500);

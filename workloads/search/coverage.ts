@@ -65,9 +65,15 @@ export function coverageOf(search: Search, abilities: Abilities): SearchCoverage
         ...(tally.of('moves', 'lose-answers') > 0 && { 'lost answers': countLostAnswers(faults) }),
       },
     },
-    goals: Object.fromEntries([...goalsOfMoves(search, abilities), ...goalsOfReads(search), ...goalsOfHooks(hooks)]),
+    goals: Object.fromEntries([
+      ...goalsOfMoves(search, abilities),
+      ...goalsOfPower(faults),
+      ...goalsOfReads(search),
+      ...goalsOfHooks(hooks),
+    ]),
     remarks: [
       ...(sites.watched.size > 0 && seen === 0 ? [`no crash site, because ${describeNoFiles(search)}`] : []),
+      ...(sites.spared.size > 0 ? ['the crash sites of `*.pid` files were left out'] : []),
       ...(generation.replicas?.unpromised ?? []),
     ],
   };
@@ -91,6 +97,12 @@ function goalsOfMoves({ tally, sites, cluster, generation }: Search, abilities: 
   const { tried, seen } = sites.ledger.coverage();
   if (seen > 0) goals.push(['no crash site came while it was waited for (search for longer)', tried > 0]);
   return goals;
+}
+
+/** A power cut is drawn only if it was promised to be survived. */
+function goalsOfPower(faults: readonly Fault[]): Goal[] {
+  const cuts = faults.filter(({ nemesis }) => nemesis === 'power');
+  return cuts.length === 0 ? [] : [['no power cut was possible', cuts.some(({ skipped }) => skipped === undefined)]];
 }
 
 const goalsOfReads = ({ generation, readUntil, tally }: Search): Goal[] => [

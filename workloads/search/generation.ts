@@ -54,6 +54,8 @@ export interface Crashes {
   targets(): readonly string[];
   /** Those of `survivedCrashes` that may now come in the middle of a request. */
   nemeses(): readonly string[];
+  /** Leaves out the sites of `*.pid` files. Those hold no data, and PostgreSQL leaves an empty one to its operator by design. Default: false. */
+  readonly sparesPidFiles?: boolean;
   /** The hooks that may make the target change its files, by name. */
   hooksAt?(target: string): Readonly<Record<string, RandomHook>>;
 }

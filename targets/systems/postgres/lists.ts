@@ -39,5 +39,6 @@ const kindsByCode: Readonly<Record<string, ErrorKind>> = {
   '3D000': 'denied', // invalid_catalog_name
   '3F000': 'denied', // invalid_schema_name
   '42501': 'denied', // insufficient_privilege
+  '42710': 'table-exists', // duplicate_object, such as a type of that name
   '42P07': 'table-exists', // duplicate_table
 };

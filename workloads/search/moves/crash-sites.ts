@@ -47,6 +47,8 @@ export interface SiteSearch {
   readonly ledger: SiteLedger;
   /** The targets that have had a round. */
   readonly watched: Set<string>;
+  /** The names of the sites that were seen, but may not be tried. */
+  readonly spared: Set<string>;
   lateStarts: number;
 }
 
@@ -80,6 +82,7 @@ export const createSiteSearch = (generation: Generation): SiteSearch => ({
   crashes: generation.crashes,
   ledger: new SiteLedger(),
   watched: new Set(),
+  spared: new Set(),
   lateStarts: 0,
 });
 
@@ -262,6 +265,11 @@ async function observe(round: CrashRound, phase: Phase): Promise<undefined> {
 
 async function collectSites({ search, watch }: CrashRound, phase: Phase): Promise<void> {
   const { sites, lateStarts } = await watch.report();
-  search.ledger.see(phase, sites);
+  const spared = search.crashes.sparesPidFiles ? sites.filter(({ name }) => /\.pid( |$)/.test(name)) : [];
+  for (const { name } of spared) search.spared.add(name);
+  search.ledger.see(
+    phase,
+    sites.filter((site) => !spared.includes(site)),
+  );
   search.lateStarts += lateStarts;
 }

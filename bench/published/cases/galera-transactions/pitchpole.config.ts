@@ -1,27 +1,5 @@
 // Galera calls itself synchronous, with no lag, no lost transactions, and a level between REPEATABLE READ and SERIALIZABLE.
-// innodb_snapshot_isolation is on, as in the reported release. Its setup guide recommends innodb_flush_log_at_trx_commit=0.
-import { defineService, sqlTransactions } from 'pitchpole';
-import { debian, only } from '../../kit/containers.ts';
+import { galera } from '../../kit/galera.ts';
 
-export default only(
-  defineService({
-    name: 'service',
-    nodes: 3,
-    container: (node, nodes) => ({
-      ...debian('bash', '/app/start.sh', '--innodb-snapshot-isolation=ON', '--innodb-flush-log-at-trx-commit=0'),
-      environment: { PEERS: nodes.join(',') },
-      ports: [3306],
-      dataFolder: '/data',
-      after: node === 'n1' ? [] : ['n1'],
-    }),
-    survives: 'nothing', // after a crash of all nodes, an operator may have to found the cluster again
-    electionTimeout: '5s', // evs.suspect_timeout
-    clients: sqlTransactions({
-      protocol: 'mysql',
-      user: 'test',
-      database: 'test',
-      isolation: 'repeatable-read',
-      consistency: 'strong-snapshot-isolation',
-    }),
-  }),
-);
+// After a crash of all nodes, an operator may have to found the cluster again.
+export default galera('nothing', 'strong-snapshot-isolation');

@@ -6,8 +6,8 @@ import { cluster } from '../../kit/hazelcast/cluster.ts';
 const seconds = 3;
 
 export default only(
-  cluster(
-    lock({
+  cluster({
+    implements: lock({
       lease: `${seconds}s`,
       survives: 'nothing',
       failsOver: true,
@@ -17,5 +17,5 @@ export default only(
         release: ({ key, input, post }) => post(`/release/${key}/${input.owner}`),
       },
     }),
-  ),
+  }),
 );

@@ -4,8 +4,8 @@ import { only } from '../../kit/containers.ts';
 import { cluster } from '../../kit/hazelcast/cluster.ts';
 
 export default only(
-  cluster(
-    events({
+  cluster({
+    implements: events({
       delivery: 'at-least-once',
       deliversWithin: '15s',
       survives: 'nothing',
@@ -13,5 +13,5 @@ export default only(
       electionTimeout: '5s',
       client: { publish: ({ input, post }) => post(`/offer/${input}`), take: ({ post }) => post('/take') },
     }),
-  ),
+  }),
 );

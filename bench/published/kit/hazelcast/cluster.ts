@@ -1,13 +1,13 @@
 /** Three embedded members of Hazelcast, which drop a silent one after 5 s. */
-import { type Contract, defineService, type Target } from 'pitchpole';
+import { defineService, type Service, type Target } from 'pitchpole';
 import { smallJava } from '../containers.ts';
 
-export const cluster = (contract: Contract): Target =>
+export const cluster = (tests: Partial<Service>): Target =>
   defineService({
     name: 'service',
     nodes: 3,
     container: (_, nodes) => smallJava(...nodes),
     inspect: '/status',
     formed: (states) => Object.values(states).every((state) => Object(state).members === 3),
-    implements: contract,
+    ...tests,
   });

@@ -63,6 +63,7 @@ export async function searchWorkload(plain: StepControls, given: Given): Promise
     crashes: {
       targets: () => ['all', ...cluster.nodes],
       nemeses: () => survivedCrashes(promises),
+      sparesPidFiles: true,
       hooksAt: (target) => hooksByName({ ...controls, has: () => true }, chores, clientNodes, target),
     },
     replicas: isReplicated ? replicasOf(controls, given, access, electionTimeout) : undefined,
