@@ -11,7 +11,7 @@ import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { withLossCount } from '../lib/losses.ts';
-import { clientNodesOf, withEmptyReads } from '../lib/services.ts';
+import { unreadNodes, withEmptyReads } from '../lib/services.ts';
 import { withProofs } from '../lib/with-proofs.ts';
 
 const name = 'convergence';
@@ -35,7 +35,7 @@ function check(history: History): Verdict {
   const missing = missingValues(adds, [...finalReads.values()]);
   const unexpected = unexpectedValues(adds, reads);
   const acknowledged = [...adds.values()].filter(({ completion }) => completion.type === 'ok').length;
-  const silent = clientNodesOf(history).filter((node) => !finalReads.has(node));
+  const silent = unreadNodes(history, finalReads);
   const text = `${acknowledged} acknowledged, ${missing.length} missing from final reads, ${unexpected.length} unexpected`;
   const anomalies = [...missing.slice(0, maxListed), ...unexpected.slice(0, maxListed)];
   const details = { acknowledged, missing: missing.length, strange: unexpected.length, silent };

@@ -10,7 +10,7 @@ import type { History, NodeId, Operation } from '../../harness/core/model/types.
 import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict.ts';
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
 import { defined } from '../../harness/core/util/defined.ts';
-import { clientNodesOf, withEmptyReads } from '../lib/services.ts';
+import { unreadNodes, withEmptyReads } from '../lib/services.ts';
 import { withProofs } from '../lib/with-proofs.ts';
 
 const name = 'counter-sums';
@@ -35,7 +35,7 @@ function check(history: History): Verdict {
     .filter((read) => !sums.has(valueRead(read)))
     .map((read) => anomaly('wrong-sum', 'Wrong sum', read, `in its final read, but the adds sum to ${expected}`));
   const anomalies = [...wrong.slice(0, maxListed), ...outOfBounds(reads, adds).slice(0, maxListed)];
-  const silent = clientNodesOf(history).filter((node) => !finalReads.has(node));
+  const silent = unreadNodes(history, finalReads);
   const text = `${adds.length} adds, ${indefinite.length} with unknown outcome; expected final value: ${expected}`;
   const details = { additions: adds.length, open: indefinite.length, certain, reads: reads.length, silent };
   if (anomalies.length > 0) return invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`, details);

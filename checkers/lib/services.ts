@@ -1,4 +1,5 @@
 /** How the history of a service differs from that of a mechanism, whose nodes record whatever a checker wants to know. */
+import { refusingFollowers } from '../../harness/core/measure/followers.ts';
 import type { History, Json, NodeId, Operation } from '../../harness/core/model/types.ts';
 
 /** Whether real programs ran, on containers or in the simulator. Only such a run lists its checkers. */
@@ -8,6 +9,14 @@ export const isOfService = ({ header }: Pick<History, 'header'>): boolean => hea
 export function clientNodesOf({ header, operations }: History): readonly NodeId[] {
   const asked = new Set(operations.map(({ node }) => node));
   return isOfService({ header }) && asked.size > 0 ? header.nodes.filter((node) => asked.has(node)) : header.nodes;
+}
+
+/** The nodes that lack a final read. If one has answered, the followers of a service may refuse. */
+export function unreadNodes(history: History, finalReads: ReadonlyMap<NodeId, unknown>): NodeId[] {
+  const mayRefuse = isOfService(history) && finalReads.size > 0;
+  const final = history.operations.filter(({ phase }) => phase === 'final');
+  const refusing = mayRefuse ? refusingFollowers(history, final) : [];
+  return clientNodesOf(history).filter((node) => !finalReads.has(node) && !refusing.includes(node));
 }
 
 /**

@@ -2,6 +2,7 @@
 // - `takes-over`: a node that has not reached n1 for three seconds goes on alone.
 // - `interleaves`: other transactions run between the steps of one.
 // - `bad-compaction`: a compaction drops the last record from the file, which shows after a restart.
+// - `followers-refuse`: only n1 serves, which is allowed.
 // - `stays-read-only`: n1 takes no write after a restart.
 import { appendFileSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -50,6 +51,8 @@ async function forward(path, body) {
 }
 
 async function answer(request) {
+  if (request.url === '/status') return { leads: hostname() === 'n1' };
+  if (FLAW === 'followers-refuse' && hostname() !== 'n1') throw new Error('not the leader');
   const body = await json(request);
   if (hostname() === 'n1') return request.url === '/compact' ? compact() : transact(body);
   if (FLAW === 'takes-over' && Date.now() - reachedAt > 3000) return transact(body);

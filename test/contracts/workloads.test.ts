@@ -135,6 +135,12 @@ it('fails on a lost commit, which serializability alone allows', async () => {
   expect(run.anomalies).toEqual(['lost-write']);
 });
 
+it('passes a counter whose followers refuse', async () => {
+  const leads: ServiceInput['leads'] = (state) => state.leads === true;
+  const service = serviceOf('g-counter', 'followers-refuse', { inspect: '/status', leads });
+  expect(problemsOf(await search(service, playing({ ...restart, ending: 'read' })))).toEqual([]);
+});
+
 it('gives a replica time to catch up', async () => {
   const lagging: ClientFactory = (connection, variant) => {
     const isBehind = (call: HttpOperation) => call.node === 'n2' && connection.now() < seconds(4);

@@ -2,7 +2,6 @@
 import type { Connection } from '../../../harness/core/model/target.ts';
 import type { NodeId } from '../../../harness/core/model/types.ts';
 import { errorMessage, Refusal } from '../../../harness/core/util/errors.ts';
-import { mistake } from '../../../harness/service/mistakes.ts';
 import type { ListSession } from './dialect.ts';
 import type { Servers } from './servers.ts';
 import { type Steps, transact } from './transaction.ts';
@@ -31,14 +30,14 @@ export async function createTable(connection: Connection, servers: Servers, isol
   await untilCommitted(writer, isolation, [['append', 'trial', 0], read], patienceMs.firstTransaction).catch(
     (error) => {
       const message = `${writer} did not commit a first transaction at ${isolation}: ${errorMessage(error)}.`;
-      throw mistake(message, 'Check `isolation`, and that the user may select, insert and update.');
+      throw new Refusal(message, 'Check `isolation`, and that the user may select, insert and update.');
     },
   );
   for (const node of servers.ports.keys()) {
     // A standby of PostgreSQL refuses `serializable`.
     await untilCommitted(node, 'read-committed', [read], patienceMs.replication).catch((error) => {
       const message = `${node} cannot read the table that was created at ${writer}: ${errorMessage(error)}.`;
-      throw mistake(message, 'Check that the nodes replicate, or leave that node out of `clientNodes`.');
+      throw new Refusal(message, 'Check that the nodes replicate, or leave that node out of `clientNodes`.');
     });
   }
   return table;
@@ -75,7 +74,7 @@ async function createAtAnyNode(connection: Connection, servers: Servers): Promis
     }
     if (Date.now() >= deadline) {
       const reasons = failures.map(({ node, error }) => `${node}: ${errorMessage(error)}`).join('; ');
-      throw mistake(
+      throw new Refusal(
         `No node created a table within ${patienceMs.start / 1000} s (${reasons}).`,
         'Check `protocol`, the first of each node’s `ports`, and that one of `clientNodes` takes writes.',
       );

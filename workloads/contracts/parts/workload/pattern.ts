@@ -20,6 +20,8 @@ import { searchWorkload } from './steps.ts';
 
 /** For a service whose tests under load do not wait for a recovery. A round cannot end without one. */
 const usualRecoveryTime = seconds(60);
+/** Their final reads wait until the nodes agree, which takes longer after a long outage. */
+const eventuallyConsistent = ['broadcast', 'g-set', 'g-counter', 'pn-counter'];
 
 export function workloadPattern(service: SearchedService, load: Scenario): Omit<FailurePattern, 'id' | 'worlds'> {
   const promises = promisesOf(service);
@@ -30,6 +32,10 @@ export function workloadPattern(service: SearchedService, load: Scenario): Omit<
   const scenario: Scenario = {
     ...shared,
     recoverWithin,
+    workloadOptions: {
+      ...(eventuallyConsistent.includes(load.workload) && { convergeWithinMs: recoverWithin / 1e6 }),
+      ...load.workloadOptions,
+    },
     duration: defaultDuration,
     concurrency: Math.max(load.concurrency, service.clientNodes.length),
     faults: [],
