@@ -30,6 +30,8 @@ const fields = z.strictObject({
   CLIENT: packages,
   /** A release of pip has no wheel. Its dependencies must then be listed. */
   FROM_SOURCE: z.stringbool().default(false),
+  /** The release of Java that the jars need. It is installed from conda-forge, and the case has no source of its own. */
+  JAVA: z.string().optional(),
   /** The only pattern to run. Default: all. */
   PATTERN: z.string().optional(),
   /** The anomaly of the reported bug. Absent for a current release, which has only `FIXED` and must pass. */

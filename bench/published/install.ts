@@ -34,7 +34,7 @@ export const recipeOf = (one: Case, release: Release): ImageRecipe => ({
 });
 
 export function install(one: Case, release: Release): Installed {
-  const { name, folder, KIND, SERVER, CLIENT, FROM_SOURCE } = one;
+  const { name, folder, KIND, SERVER, CLIENT, FROM_SOURCE, JAVA } = one;
   const packages = packagesOf(one, release);
   const digest = createHash('sha256')
     .update([...packages, ...CLIENT].join(' '))
@@ -52,6 +52,8 @@ export function install(one: Case, release: Release): Installed {
   const run = (program: string, ...args: string[]): void => {
     execFileSync(program, args, { cwd: app, stdio: 'pipe', env: { ...process.env, CGO_ENABLED: '0' } });
   };
+  const fromConda = (...names: string[]): void =>
+    run('micromamba', 'create', '-y', '-p', join(app, 'env'), '--override-channels', '-c', 'conda-forge', ...names);
   const marker = join(root, 'installed');
   if (!existsSync(marker)) {
     if (CLIENT.length > 0) run('npm', 'install', ...npmFlags, '--no-save', '--prefix', root, ...CLIENT);
@@ -65,21 +67,12 @@ export function install(one: Case, release: Release): Installed {
     } else if (KIND === 'maven') {
       writeFileSync(join(app, 'pom.xml'), mavenProject(packages));
       run('mvn', '-B', 'dependency:copy', '-DoutputDirectory=jars');
+      if (JAVA !== undefined) fromConda(`openjdk=${JAVA}`);
     } else if (KIND === 'cargo') {
       writeFileSync(join(app, 'Cargo.toml'), cargoManifest);
       run('cargo', 'add', ...packages);
     } else if (KIND === 'conda') {
-      run(
-        'micromamba',
-        'create',
-        '-y',
-        '-p',
-        join(app, 'env'),
-        '--override-channels',
-        '-c',
-        'conda-forge',
-        ...packages,
-      );
+      fromConda(...packages);
     } else if (KIND === 'go') {
       if (!existsSync(join(app, 'go.mod'))) run('go', 'mod', 'init', 'service');
       run('go', 'get', ...packages);
@@ -91,7 +84,7 @@ export function install(one: Case, release: Release): Installed {
     run('cargo', 'build', '--release', '--target-dir', '../target');
     cpSync(join(root, 'target/release/server'), join(app, 'server'));
   }
-  if (KIND === 'maven') {
+  if (KIND === 'maven' && JAVA === undefined) {
     const runtime = join(root, '../java-se');
     if (!existsSync(runtime)) {
       run('jlink', '--add-modules', javaModules, '--output', runtime);

@@ -1,6 +1,6 @@
 /** The search with the workloads of `clients`. */
 import { describe, expect, it } from 'vitest';
-import { httpClient } from '../../api/index.ts';
+import { clientProgram, httpClient } from '../../api/index.ts';
 import { defineService, type ServiceInput } from '../../api/wrappers.ts';
 import { searchHints } from '../../controller/options/contracts.ts';
 import { limit } from '../../harness/core/generators/generators.ts';
@@ -160,6 +160,28 @@ it('gives a replica time to catch up', async () => {
 
 it.each(['set', 'txn-list-append'] as const)('fails if only the reads of `%s` work again', async (workload) => {
   expect(problemsOf(await search(serviceOf(workload, 'stays-read-only'), playing(restart)))).toEqual(['no-recovery']);
+});
+
+it("quotes the leader's error beside the refusals of its followers", async () => {
+  const leaderOnly: ClientFactory = (connection, variant) =>
+    connection.node === 'n1'
+      ? lists(connection, variant)
+      : { invoke: (_, done) => done({ type: 'fail', error: 'not the leader' }), close() {} };
+  const service = serviceOf('set', 'stays-read-only', { clients: { deliveries: leaderOnly } });
+  const { verdicts } = await search(service, playing(restart));
+  expect(stepsIn(verdicts)).toContain('(n1: HTTP 500; n2: not the leader; n3: not the leader)');
+});
+
+it('names the lost answers that a short run has not had', async () => {
+  const { verdicts } = await search(serviceOf('deliveries'), {
+    rounds: [{ ...roundOf([4000, 'all', { do: 'restart', by: 'kill' }]), rate: 40 }],
+  });
+  expect(untestedOf(verdicts).join()).toContain('no round of lost answers');
+});
+
+it('refuses a `clientProgram` in the simulator', async () => {
+  const service = serviceOf('set', '', { clients: { set: clientProgram(['python3', 'client.py']) } });
+  await expect(search(service)).rejects.toThrow('cannot reach a simulated service');
 });
 
 it('reads a queue only at the end, and closes each client that it retires', async () => {

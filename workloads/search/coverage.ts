@@ -32,6 +32,7 @@ const mainMoves: readonly (readonly [Move['do'], string])[] = [
   ['fault', 'single faults'],
   ['leave', 'overlapping outages'],
   ['hold', 'delayed messages'],
+  ['lose-answers', 'lost answers'],
   ['damage', 'damaged replicas'],
   ['crash-at-site', 'crashes at file operations'],
 ];

@@ -11,7 +11,7 @@ import {
   type Requests,
 } from '../model/types.ts';
 import type { Anomaly } from '../model/verdict.ts';
-import { formatCount, formatDuration } from './format.ts';
+import { formatCount, formatDuration, truncate } from './format.ts';
 import { isOk, succeeded } from './outcomes.ts';
 import { injectedFaults, lastHealAt } from './phases.ts';
 
@@ -47,10 +47,23 @@ function anomalyOf(failure: NoRecovery, history: History): Anomaly {
   const lastSuccess = Math.max(0, calls.findLastIndex(isConflict ? isOk : succeeded));
   return {
     name,
-    because: `${title}: ${describe(failure)} no longer succeeds ${place} (${error}). ${faults}, and at the end all ${formatCount(attempts)} attempts failed, for ${formatDuration(waited)}.`,
+    because: `${title}: ${describe(failure)} no longer succeeds ${place} (${differingErrors(calls.slice(lastSuccess + 1)) ?? error}). ${faults}, and at the end all ${formatCount(attempts)} attempts failed, for ${formatDuration(waited)}.`,
     operations: calls.slice(lastSuccess, lastSuccess + 1 + citedFailures).map(({ index }) => index),
     at: hadFault ? at : history.endedAt,
   };
+}
+
+/** Gives each node's last error, unless they are the same. The refusals of followers would outnumber the error of their leader. */
+function differingErrors(attempts: readonly Operation[]): string | undefined {
+  const errors = new Map<NodeId, string>();
+  for (const { node, completion, returnedAt } of attempts) {
+    if (completion.type !== 'ok' && returnedAt !== undefined) errors.set(node, truncate(completion.error, 80));
+  }
+  if (new Set(errors.values()).size < 2) return undefined;
+  return [...errors]
+    .sort()
+    .map(([node, error]) => `${node}: ${error}`)
+    .join('; ');
 }
 
 function describe({ action, key, route, writes }: Requests): string {

@@ -12,7 +12,7 @@ import { isSystem } from '../../core/model/target-kinds.ts';
 import type { HistoryHeader, NodeId } from '../../core/model/types.ts';
 import type { Checker } from '../../core/model/verdict.ts';
 import type { Secrets } from '../../core/secrets/secrets.ts';
-import { HarnessError } from '../../core/util/errors.ts';
+import { HarnessError, SimulationRefusal } from '../../core/util/errors.ts';
 import type { Random } from '../../core/util/random.ts';
 import { createForkingRandom } from '../../core/util/random.ts';
 import { learnVariables } from '../../core/util/secrets.ts';
@@ -55,6 +55,12 @@ export async function prepare(config: RunConfig, secrets: Secrets | undefined): 
   refuseUnknownNemeses(config);
   const client = lookUp(target.clients, scenario.workload, `client of ${target.name} for the workload`);
   if (typeof client !== 'function') throw notAFunction(target.name, scenario.workload, client);
+  if (config.world === 'sim' && 'programOptions' in client) {
+    throw new SimulationRefusal(
+      `The \`clientProgram\` of \`${target.name}\` runs on this host, and cannot reach a simulated service.`,
+      'Add `-w docker`.',
+    );
+  }
 
   const roles = target.roles(scenario.nodes ?? target.defaultNodes);
   const { random, fork } = createForkingRandom(seed);

@@ -193,7 +193,7 @@ const damagedReplicas: RoundKind = {
 const lostAnswers: RoundKind = {
   name: 'lost answers',
   weight: 1,
-  trials: { weight: 1, rounds: 1 },
+  trials: { weight: 2, rounds: 1 },
   rates: [1],
   hookShare: 0,
   endings: ['read'],

@@ -1,9 +1,10 @@
 // List transactions through the official driver, on a database with the strongest concerns.
+import { ReadConcern, WriteConcern } from 'mongodb';
 import { type Client, type Connection, defineService, type Json, promisedClient } from 'pitchpole';
 import { isControl, only } from '../../kit/containers.ts';
 import { connect, members } from '../../kit/mongodb.ts';
 
-const concerns = { readConcern: { level: 'snapshot' }, writeConcern: { w: 'majority' } } as const;
+const concerns = { readConcern: new ReadConcern('snapshot'), writeConcern: new WriteConcern('majority') };
 
 function transactions({ address, node }: Connection): Client {
   const client = connect(address(node), { replicaSet: 'test' });
