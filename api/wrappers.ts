@@ -81,6 +81,7 @@ export const clientProgram = (
   options: WithDurationText<ClientProgramOptions> = {},
 ): ClientFactory =>
   Object.assign(createClientProgram(command, resolveMillis<ClientProgramOptions>(options)), {
+    programCommand: command,
     programOptions: options,
   });
 

@@ -11,10 +11,15 @@ import type { ClientFactory, Target, Workload } from '../../harness/core/model/t
 import type { Json } from '../../harness/core/model/types.ts';
 import { invalid, untestedOf, valid } from '../../harness/core/model/verdict.ts';
 import type { Move, Role, Round } from '../../harness/core/search/round.ts';
+import { createSecrets } from '../../harness/core/secrets/secrets.ts';
+import { testsOf } from '../../harness/core/test/test.ts';
 import { itemAt } from '../../harness/core/util/asserted.ts';
 import type { FullRunResult } from '../../harness/run/run.ts';
+import { runConfigOf } from '../../harness/run/run-config.ts';
+import { prepare } from '../../harness/run/stages/prepare.ts';
 import type { HttpOperation } from '../../harness/service/http-client.ts';
 import { whyInconclusive } from '../../harness/suite/results/conclude.ts';
+import { combine } from '../../targets/built-ins.ts';
 import { deliveries } from '../../workloads/deliveries.ts';
 import { runsOf } from './simulated.ts';
 
@@ -63,7 +68,7 @@ const stepsIn = (verdicts: FullRunResult['verdicts']) =>
 const roundOf = (...steps: [delayMs: number, Role, Move][]): Round => ({
   kind: 'written steps',
   stream: 1,
-  rate: 10,
+  rate: 20,
   steps: steps.map(([delayMs, role, move], stream) => ({ stream, trigger: { on: 'time' }, delayMs, role, move })),
   ending: 'each-leads',
 });
@@ -182,6 +187,15 @@ it('names the lost answers that a short run has not had', async () => {
 it('refuses a `clientProgram` in the simulator', async () => {
   const service = serviceOf('set', '', { clients: { set: clientProgram(['python3', 'client.py']) } });
   await expect(search(service)).rejects.toThrow('cannot reach a simulated service');
+});
+
+it('masks a password in the arguments of a `clientProgram`', async () => {
+  const target = serviceOf('set', '', { clients: { set: clientProgram(['client', '--password', 'Heron-42pass']) } });
+  const pattern = itemAt(target.patterns, 0);
+  const config = runConfigOf({ target, pattern, test: itemAt(testsOf(pattern), 0) }, 'docker');
+  const secrets = createSecrets();
+  await prepare({ ...config, seed: 1, registries: combine([target]) }, secrets);
+  expect(secrets.mask('denied for Heron-42pass')).not.toContain('Heron');
 });
 
 it('reads a queue only at the end, and closes each client that it retires', async () => {

@@ -17,6 +17,8 @@ export interface Generation {
   readonly clients?: number;
   /** Operations per second over all clients, if the service is that fast. The opening burst is faster. */
   readonly rate: number;
+  /** How many operations of the background load start together. Default: one. */
+  readonly groupSizes?: readonly number[];
   /** The faults to inject one at a time. Only those under which the promises hold. */
   readonly faults: readonly FaultChoice[];
   /** After one of them, the promises may allow fewer faults. The other kinds of round then have their turn first. */

@@ -67,7 +67,7 @@ export function seenAt({ operations, endedAt }: History, anomaly: Anomaly): Nano
 
 function titleOf({ number, round: { kind, rate, hooksEveryMs } }: PlayedRound): string {
   const background = [
-    ...(rate > 0 ? [`${Number(rate.toPrecision(2))} operations per second`] : []),
+    ...(rate > 0 ? [`up to ${Number(rate.toPrecision(2))} operations per second`] : []),
     ...(hooksEveryMs === undefined ? [] : ['hooks']),
   ];
   return `The steps of round ${number} (${kind}), with ${background.join(' and ') || 'no load'} in the background:`;

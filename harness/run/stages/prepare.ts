@@ -12,6 +12,7 @@ import { isSystem } from '../../core/model/target-kinds.ts';
 import type { HistoryHeader, NodeId } from '../../core/model/types.ts';
 import type { Checker } from '../../core/model/verdict.ts';
 import type { Secrets } from '../../core/secrets/secrets.ts';
+import { learnArguments } from '../../core/secrets/tool.ts';
 import { HarnessError, SimulationRefusal } from '../../core/util/errors.ts';
 import type { Random } from '../../core/util/random.ts';
 import { createForkingRandom } from '../../core/util/random.ts';
@@ -55,7 +56,8 @@ export async function prepare(config: RunConfig, secrets: Secrets | undefined): 
   refuseUnknownNemeses(config);
   const client = lookUp(target.clients, scenario.workload, `client of ${target.name} for the workload`);
   if (typeof client !== 'function') throw notAFunction(target.name, scenario.workload, client);
-  if (config.world === 'sim' && 'programOptions' in client) {
+  const programCommand: readonly string[] | undefined = Reflect.get(client, 'programCommand');
+  if (config.world === 'sim' && programCommand !== undefined) {
     throw new SimulationRefusal(
       `The \`clientProgram\` of \`${target.name}\` runs on this host, and cannot reach a simulated service.`,
       'Add `-w docker`.',
@@ -78,7 +80,10 @@ export async function prepare(config: RunConfig, secrets: Secrets | undefined): 
   const header = await prepareHeader(config, workload, plan);
 
   const checkers = checkersOf(config, workload, plan.options);
-  if (secrets !== undefined) learnSecrets(secrets, header);
+  if (secrets !== undefined) {
+    learnArguments(secrets, programCommand ?? []);
+    learnSecrets(secrets, header);
+  }
   const online = createOnlineChecker(createRecorder(header, config.sink), config.stopEarly === true ? checkers : []);
   const { recorder, seal } = createSealableRecorder(withDistinctTimes(online.recorder));
   const final =

@@ -29,7 +29,7 @@ export function startLoad(
   { rate, hooksEveryMs, stream }: Pick<Round, 'rate' | 'hooksEveryMs' | 'stream'>,
 ): RoundLoad {
   const { generation, leaders, clientNodes, sleep, now } = search;
-  const { operate, clients = defaultClients, hooks, replicas } = generation;
+  const { operate, clients = defaultClients, groupSizes, hooks, replicas } = generation;
   const random = createRandom(stream);
   const patientShare = random.pick(patientShares);
   const freeClients = new Set(Array.from({ length: clients }, (_, client) => client));
@@ -58,9 +58,11 @@ export function startLoad(
   }
   async function sendAtRate(): Promise<void> {
     for (let due = now(); isRunning; ) {
-      due += random.exponential(seconds(1) / rate);
+      const size = groupSizes === undefined ? 1 : random.pick(groupSizes);
+      due += random.exponential(seconds(size) / rate);
       if (due > now()) await sleep(due - now());
-      if (isRunning && freeClients.size > 0) track(sendAs(random.pick([...freeClients])));
+      for (let sent = 0; sent < size && isRunning && freeClients.size > 0; sent++)
+        track(sendAs(random.pick([...freeClients])));
     }
   }
   async function callHooks(everyMs: number): Promise<void> {

@@ -2,14 +2,14 @@
 
 import { formatDuration } from '../../../../harness/core/measure/format.ts';
 import { milliseconds } from '../../../../harness/core/model/define.ts';
-import type { PacedWorkload, StepControls } from '../../../../harness/core/model/steps.ts';
+import type { StepControls } from '../../../../harness/core/model/steps.ts';
 import type { Scenario } from '../../../../harness/core/model/target.ts';
 import type { History, Nanos } from '../../../../harness/core/model/types.ts';
 import { abstained, type Checker } from '../../../../harness/core/model/verdict.ts';
 import { assert } from '../../../../harness/core/util/errors.ts';
 import { hookAction, memberHooks } from '../../../../harness/service/hooks.ts';
 import { type FaultChoice, isolating, onEach, survivedCrashes, unpromisedCrashes } from '../../../search/faults.ts';
-import type { Generation, Replicas } from '../../../search/generation.ts';
+import type { Replicas } from '../../../search/generation.ts';
 import { nodeOfClient } from '../../../search/load.ts';
 import { runSearch } from '../../../search/search.ts';
 import { hooksByName } from '../hooks.ts';
@@ -26,7 +26,7 @@ interface Given {
   readonly recoverWithin: Nanos;
 }
 
-const usualRate = 50;
+const usualRate = 100;
 /** How many operations start together. Without that, transactions on a fast service would rarely overlap. */
 const groupSizes = [1, 1, 2, 4];
 const reactionOfOneNode = milliseconds(300);
@@ -50,7 +50,9 @@ export async function searchWorkload(plain: StepControls, given: Given): Promise
   const chores = given.hooks.filter((name) => !memberHooks.includes(name));
   const isReplicated = electionTimeout !== undefined && cluster.nodes.length > 1;
   return runSearch(controls, {
-    operate: operationsOf(controls, workload),
+    operate: (client, route) =>
+      workload.sendNext(route?.node ?? nodeOfClient(clientNodes, client), route?.random ?? random),
+    groupSizes,
     clients: scenario.concurrency,
     rate: Math.min(usualRate, scenario.rate),
     reactsWithin: electionTimeout ?? reactionOfOneNode,
@@ -68,17 +70,6 @@ export async function searchWorkload(plain: StepControls, given: Given): Promise
     },
     replicas: isReplicated ? replicasOf(controls, given, access, electionTimeout) : undefined,
   });
-}
-
-function operationsOf({ clientNodes, random: shared }: StepControls, workload: PacedWorkload): Generation['operate'] {
-  return async (client, route) => {
-    const random = route?.random ?? shared;
-    const group = Array.from({ length: random.pick(groupSizes) }, (_, position) =>
-      workload.sendNext(route?.node ?? nodeOfClient(clientNodes, client + position), random),
-    );
-    const [first] = await Promise.all(group);
-    return first;
-  };
 }
 
 /** Ends the run in the round that has lost a value, so that this round is told. The final reads then prove the loss. */
