@@ -62,14 +62,14 @@ let inconclusive = 0;
 /** The runs that gave no result, or had an error. */
 const broken: string[] = [];
 
+for (const one of cases.filter(({ KIND }) => KIND === 'deb')) {
+  for (const release of releasesOf(one)) await targetImage(recipeOf(one, release), { engine: connectEngine() });
+}
 if (values.proof) {
   for (const one of cases) prove(one);
 } else {
   if (values.world === 'docker')
     await provideImages(['node:lts-slim', 'python:3.11-slim', 'postgres:15', 'redis:7'], console.log);
-  for (const one of cases.filter(({ KIND }) => KIND === 'deb')) {
-    for (const release of releasesOf(one)) await targetImage(recipeOf(one, release), { engine: connectEngine() });
-  }
   const results = cases.map(measure);
   const found = results.filter(({ isFound }) => isFound).length;
   const alarms = results.filter(({ hasFalseAlarm }) => hasFalseAlarm).length;
@@ -125,7 +125,7 @@ function runRelease(one: Case, release: Release, seed: string): Result {
       ...process.env,
       SETTINGS_ONLY: String(values['settings-only']),
       RELEASE: release,
-      ...(one.KIND === 'deb' && { IMAGE: referenceOf(recipeOf(one, release)) }),
+      ...imageVariableOf(one, release),
     },
     encoding: 'utf8',
   });
@@ -163,6 +163,10 @@ function runRelease(one: Case, release: Release, seed: string): Result {
   return { failures, wouldFail, hasError };
 }
 
+function imageVariableOf(one: Case, release: Release): { readonly IMAGE?: string } {
+  return one.KIND === 'deb' ? { IMAGE: referenceOf(recipeOf(one, release)) } : {};
+}
+
 function flagsFor({ PATTERN }: Case): string[] {
   const given = (['scenario', 'duration', 'budget', 'search'] as const).flatMap((name) =>
     values[name] === undefined ? [] : [`--${name}`, values[name]],
@@ -198,7 +202,12 @@ function prove(one: Case): void {
     }[one.KIND];
     const command = script.endsWith('.sh') ? `bash ${script}` : inItsLanguage;
     for (const release of releasesOf(one)) {
-      const { stdout, stderr } = spawnSync(command, { cwd: install(one, release).app, shell: true, encoding: 'utf8' });
+      const { stdout, stderr } = spawnSync(command, {
+        cwd: install(one, release).app,
+        env: { ...process.env, ...imageVariableOf(one, release) },
+        shell: true,
+        encoding: 'utf8',
+      });
       console.log(`${one.name} ${release}, ${script}: ${(stdout || stderr).trim().split('\n').at(-1)}`);
     }
   }

@@ -330,7 +330,7 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     },
     { command: 'npx pitchpole run db/none', exit: 1, shows: /Lost update/ },
     { command: 'npx pitchpole run db/none', ...passes('db/none') },
-    { command: 'npx pitchpole run db/generated', shows: /db\/generated +PASS/ },
+    { command: 'npx pitchpole run db/pause', ...passes('db/pause') },
   ],
   'test-a-cluster.md': [
     { command: 'cp node_modules/pitchpole/examples/etcd/* .' },
