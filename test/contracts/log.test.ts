@@ -37,7 +37,9 @@ const check = (steps: readonly Step[], promises: Partial<Promises> = {}, checker
     historyOf({
       operations: steps.flatMap((step, at) => (typeof step === 'string' ? [] : step(10 * at))),
       faults: steps.flatMap((step, at) =>
-        typeof step === 'string' ? fault(step, ['n1'], 10 * at, 10 * at + 1, { options: { input: 2 } }) : [],
+        typeof step === 'string'
+          ? fault(step, ['n1'], 10 * at, 10 * at + 1, { options: { action: 'trim', input: 2 } })
+          : [],
       ),
     }),
   );

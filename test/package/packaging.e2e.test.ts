@@ -68,8 +68,8 @@ describe('from its own tarball, without any install script', () => {
     expect(dead).toEqual([]);
   });
 
-  it('has at most 1,180 files', () => {
-    expect(packed.files.length).toBeLessThanOrEqual(1180);
+  it('has at most 1,200 files', () => {
+    expect(packed.files.length).toBeLessThanOrEqual(1200);
   });
 
   it('`npx pitchpole run` reproduces patterns and writes their report', () => {

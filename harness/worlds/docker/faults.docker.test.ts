@@ -259,7 +259,14 @@ test('a control command applies until it is undone', async () => {
 
 test('unsupported faults are listed with a reason', () => {
   const { can, cannot } = world.cluster;
-  expect([...cannot.keys()]).toEqual(['corruption', 'redelivery', 'segment-reset', 'upgrade', 'membership']);
+  expect([...cannot.keys()]).toEqual([
+    'corruption',
+    'redelivery',
+    'segment-reset',
+    'upgrade',
+    'lost-answers',
+    'membership',
+  ]);
   expect(can.size).toBe(29);
   for (const reason of cannot.values()) expect(reason).not.toBe('');
 });

@@ -37,13 +37,23 @@ test('an engine without a CPU controller gets no CPU limit, and the `cpu` fault 
   );
   expect(limitsOf({ image: 'a', ports: [] }, resources).NanoCpus).toBe(0);
   expect(limitsOf({ image: 'a', ports: [] }, { ...resources, canLimitCpu: true }).NanoCpus).toBe(1e9);
-  const { can, cannot } = capabilitiesOf({ target: {} as Target, abilities: {}, resources } as ClusterParts);
+  const { can, cannot } = capabilitiesOf({
+    target: {} as Target,
+    abilities: {},
+    resources,
+    clientPorts: {},
+  } as ClusterParts);
   expect([can.has('cpu'), cannot.get('cpu')]).toEqual([false, expect.stringContaining('rootless')]);
 });
 
 test('an engine without a memory controller skips the `memory` fault', async () => {
   const resources = await resourcesOf(await engineWith({ '/info': [200, { MemoryLimit: false }] }));
-  const { can, cannot } = capabilitiesOf({ target: {} as Target, abilities: {}, resources } as ClusterParts);
+  const { can, cannot } = capabilitiesOf({
+    target: {} as Target,
+    abilities: {},
+    resources,
+    clientPorts: {},
+  } as ClusterParts);
   expect([can.has('cpu'), can.has('memory'), cannot.has('memory')]).toEqual([true, false, true]);
 });
 

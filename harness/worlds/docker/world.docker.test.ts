@@ -122,7 +122,13 @@ test('a kept cluster stays up after its run until it is removed', async () => {
 
 test('a node that fails to start is reported with its last output and cleaned up', async () => {
   const roles = { n1: 'replica' };
-  const header = { pitchpole: 1, target: 'toy', world: 'docker', nodes: ['n1'] } as unknown as HistoryHeader;
+  const header = {
+    pitchpole: 1,
+    target: 'toy',
+    world: 'docker',
+    nodes: ['n1'],
+    schedule: [],
+  } as unknown as HistoryHeader;
   const broken = createDockerWorld({
     target: toy,
     variant: {},
@@ -154,7 +160,13 @@ describe('a system without a recipe', () => {
       readyCalls++ === 0 ? new Promise<boolean>(() => {}) : (await ask(address)) === 'served';
     const system = { container, inspect: ask, ready };
     const { node: _, ...others } = toy;
-    const header = { pitchpole: 1, target: 'own', world: 'docker', nodes: ['n1'] } as unknown as HistoryHeader;
+    const header = {
+      pitchpole: 1,
+      target: 'own',
+      world: 'docker',
+      nodes: ['n1'],
+      schedule: [],
+    } as unknown as HistoryHeader;
     return createDockerWorld({
       target: { ...others, name: 'own', kind: 'system', system },
       variant: {},

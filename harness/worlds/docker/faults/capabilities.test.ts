@@ -14,6 +14,7 @@ test.each([
     abilities: { 'crash-point': { means: 'a tracer' } },
     resources: {},
     disks: true,
+    clientPorts: { hasRelays: false },
     recorder: { header: { revision } },
   };
   expect(capabilitiesOf(parts as ClusterParts).can.has('crash-point')).toBe(expected);
