@@ -1,5 +1,4 @@
 /** `replay --seeds`: plays stored steps on fresh clusters with other seeds. After a fix, one run that passes may only have had luck. */
-import { basename } from 'node:path';
 import type { Context } from '../../controller/context.ts';
 import type { Project } from '../../controller/lookup.ts';
 import { resolveSettings } from '../../controller/options/options.ts';
@@ -80,7 +79,7 @@ export function replayWithSeeds(
           kind: 'stored',
           rounds,
           nemeses: nemesesIn({ ...stored, faults }),
-          isShrunk: basename(file).includes('.shrunk.'),
+          isShrunk: stored.header.changed?.isShrunk === true,
         },
         command: episode === undefined ? command : [...command, '--episode', episode],
       },

@@ -105,8 +105,8 @@ async function searchInTurn(
     job.state.startedAt ??= performance.now();
     const plan =
       search.kind === 'timed' ? { ...search, time: (search.time - used) / (searching.length - index) } : search;
-    const rounds = search.kind === 'stored' ? search.rounds : undefined;
-    const overrides = { ...job.overrides, ...defined({ isTrial: job.test.scenario.steps?.hasEpisodes, rounds }) };
+    const stored = search.kind === 'stored' && { rounds: search.rounds, ...(search.isShrunk && { isShrunk: true }) };
+    const overrides = { ...job.overrides, ...defined({ isTrial: job.test.scenario.steps?.hasEpisodes }), ...stored };
     const runs = await searchByTrials(runnerOf({ ...job, overrides }), job, plan, shard);
     used += (runs.search?.milliseconds ?? 0) * 1e6;
     finish(job, runs);

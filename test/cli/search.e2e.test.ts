@@ -90,8 +90,9 @@ test('the shrunk run replays byte for byte, although no seed draws its steps', (
 test.each([
   ['0', 1, /[1-3] of 3 trials failed/],
   ['1', 0, /PASS \(partial\).*0 of 3 trials failed.*check a fix with the history that they were shrunk from/s],
-])('its steps are played with other timings, with FIXED=%s', (FIXED, status, count) => {
-  expect(pitchpole(`replay ${shrunkFile} --seeds 3`, { FIXED })).toEqual({
+])('its steps are played with other timings, also from a renamed copy, with FIXED=%s', (FIXED, status, count) => {
+  writeFileSync(join(project(), 'regression.jsonl'), read(shrunkFile));
+  expect(pitchpole('replay regression.jsonl --seeds 3', { FIXED })).toEqual({
     status,
     text: expect.stringMatching(count),
   });

@@ -346,6 +346,8 @@ export interface Changes {
   readonly episode?: number;
   /** The run is one of many in a search. Its seed decides how many rounds it has, and only all together must cover everything. */
   readonly isTrial?: boolean;
+  /** The run plays shrunk steps. They may fail only with one timing, so a pass of them does not prove a fix. */
+  readonly isShrunk?: boolean;
   /** The steps go on after these violations, because `knownFailures` accepts them. */
   readonly known?: readonly KnownViolation[];
   readonly continuation?: Continuation;

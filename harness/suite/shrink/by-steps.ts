@@ -35,6 +35,7 @@ export async function shrinkBySteps(
   const playing = (rounds: readonly Round[]): Overrides => ({
     ...defined({ nodes, set, known }),
     isTrial: true,
+    isShrunk: true,
     rounds,
   });
   const startedAt = performance.now();
@@ -43,7 +44,7 @@ export async function shrinkBySteps(
 
   async function play(rounds: readonly Round[], seed: number): Promise<(Failing & { run: RunResult }) | undefined> {
     const task = { ...base, overrides: playing(rounds), seed, limitMs: leftMs() };
-    // The failure is established, so a candidate that aborts is merely no use.
+    // The failure is established, so a candidate that aborts is dropped without an error.
     const result = await pool.run({ kind: 'trial', ...task }).catch(() => undefined);
     if (result?.kind !== 'trial') return undefined;
     const { run } = result;
