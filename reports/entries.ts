@@ -122,7 +122,7 @@ function violationsIn(run: RunResult, result: TestResult, finding: Finding): Vio
   });
 }
 
-/** Only the earliest anomaly of each name has one. */
+/** Returns the steps that led to an anomaly. Only the earliest anomaly of each name has them. */
 export function reproductionIn({ verdicts, history }: RunResult, { name }: Anomaly): readonly string[] | undefined {
   if (storedRoundsOf(history) === undefined) return undefined;
   return verdicts.flatMap(({ anomalies }) => anomalies).find((one) => one.name === name && one.reproduction)

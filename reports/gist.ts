@@ -116,7 +116,7 @@ export function transactionText(operation: Operation): string | undefined {
   return steps.length === 0 ? undefined : visible(truncate(`txn ${steps.join('; ')}`, 400));
 }
 
-/** Of a list, it shows the last elements, because appends change those. */
+/** Formats one step of a transaction. Of a long list it shows the end, because that is what appends change. */
 function stepText([verb, key, value]: Step, elements: number): string {
   const isLong = Array.isArray(value) && value.length > elements;
   const end = isLong

@@ -1,4 +1,4 @@
-/** The failed requests of an outage do not tell its cause, but the states of the nodes often do. */
+/** Describes the nodes during an outage. Their states often tell its cause, which the failed requests do not. */
 
 import type { History } from '../harness/core/model/types.ts';
 import type { Anomaly } from '../harness/core/model/verdict.ts';

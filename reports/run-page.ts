@@ -23,7 +23,7 @@ import type { Race } from './trace/competing.ts';
 import type { Waterfall } from './waterfall/rows.ts';
 
 export const historyCap = 10_000;
-/** More than the kinds that Elle finds in one history. A user's checker may give each anomaly a name of its own. */
+/** Limits the further anomalies of a page, because a user's checker may give each a name of its own. Elle stays below this. */
 const maxOthers = 30;
 const observationCap = 5_000;
 /** Characters of inputs and outputs. Small ones do not count towards the total. */

@@ -11,7 +11,7 @@ export function clientNodesOf({ header, operations }: History): readonly NodeId[
   return isOfService({ header }) && asked.size > 0 ? header.nodes.filter((node) => asked.has(node)) : header.nodes;
 }
 
-/** The nodes that lack a final read. If one has answered, the followers of a service may refuse. */
+/** Lists the nodes that lack a final read. Followers may refuse that read, as long as some node has answered it. */
 export function unreadNodes(history: History, finalReads: ReadonlyMap<NodeId, unknown>): NodeId[] {
   const mayRefuse = isOfService(history) && finalReads.size > 0;
   const final = history.operations.filter(({ phase }) => phase === 'final');

@@ -20,7 +20,7 @@ export function titleOf(anomaly: Anomaly): string {
   return plain === undefined ? type.charAt(0).toUpperCase() + type.slice(1).replaceAll('-', ' ') : `${plain} (${type})`;
 }
 
-/** One of Elle's names covers several textbook anomalies, so the edges decide. */
+/** Names a cycle after its edges, because one of Elle's names covers several textbook anomalies. */
 function cycleNameOf({ type, cycle = [], pattern }: Anomaly): string | undefined {
   if (type.endsWith('-cycle-exists')) return 'No valid order';
   if (!type.startsWith('G')) return undefined;

@@ -149,7 +149,7 @@ function anomalyOf({ operations }: History, anomaly: Result['anomalies'][number]
   };
 }
 
-/** elle-ts does not know the unit of its times. */
+/** Formats the times in the explanation of a step. elle-ts prints bare numbers, because it does not know their unit. */
 function withReadableTimes({ from, to, type, because }: CycleStep, operations: History['operations']): CycleStep {
   const [completed, began] = [operations[from]?.returnedAt, operations[to]?.calledAt];
   if (type !== 'realtime' || completed === undefined || began === undefined) return { from, to, type, because };

@@ -51,7 +51,7 @@ export const debugCommands: Commands = {
       'pitchpole replay consensus/split-brain --variant buggy --seed 0x5eed1a7e',
       `pitchpole replay ${storedHistory}`,
       `pitchpole replay ${storedHistory} -w docker`,
-      'pitchpole replay kv-generated.shrunk.jsonl --seeds 50',
+      'pitchpole replay kv-generated.jsonl --seeds 50',
       'pitchpole replay shop/actions-kill --seed 0x5eed1a7e -w sim --break-at op17',
     ],
     load: async () => (await import('../commands/replay.ts')).replay,

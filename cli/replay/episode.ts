@@ -40,7 +40,7 @@ const repetitionTime: Nanos = seconds(600);
 /**
  * The overrides that play a history's stored rounds. Empty if it has none.
  *
- * @param changes those of the user, with the result of `episodeToRepeat`
+ * @param changes the user's overrides, with the result of `episodeToRepeat`
  */
 export function playingStored(stored: History | undefined, flag: string | undefined, changes: Overrides): Overrides {
   const all = storedRoundsOf(stored);

@@ -54,7 +54,7 @@ interface Request {
   readonly chosen: readonly SelectedPattern[];
   /** The value of `--nodes`. */
   readonly nodes?: number | undefined;
-  /** That of a stored run. If it did without an image, so does its replay. */
+  /** The provenance of the run that is replayed. If that run did without an image, so does its replay. */
   readonly recorded?: Provenance | undefined;
 }
 

@@ -70,6 +70,6 @@ const round = object({
 
 const startOfRound = object({ data: object({ round: optional(round) }) });
 
-/** Takes any event. A node's own note may have the same name. */
+/** Validates the round of an event, if it has one. Other events pass, including a node's own note with the same name. */
 export const storedRound = (event: Fields): Issue | undefined =>
   event.name === episodeNote && event.node === unknownNode ? startOfRound(event) : undefined;

@@ -25,7 +25,7 @@ export function startHeartbeat(recorder: Recorder, listener: (text: string) => v
   return () => clearRealInterval(timer);
 }
 
-/** A trial on containers takes minutes, and its search counts it only at its end. */
+/** Describes the progress of a trial. On containers, one takes minutes, and its search counts it only at its end. */
 function ofTrial(history: History): string {
   if (!history.header.changed?.isTrial) return '';
   const terms = new Set(history.observations.flatMap(({ leads }) => (leads && !leads.termless ? leads.term : [])));

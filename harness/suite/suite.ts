@@ -46,7 +46,7 @@ export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
   // A contract lists every pattern of its mechanism.
   for (const finding of findings.values()) if (finding.pattern.contract) options.finding?.(finding);
   const runnable = patterns.filter(({ target, pattern }) => skipReason(world, target, pattern) === undefined);
-  // A search is not resumed: another one on new seeds does as much.
+  // A search is not resumed: a new one on other seeds is just as likely to find a bug.
   const log = world === 'sim' && search === undefined ? createLog(options) : undefined;
   const all: Counts = { done: 0, planned: 0, before: 0 };
   const { shard, guided = false, overrides = {}, variants = 'both' } = options;

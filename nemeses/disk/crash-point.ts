@@ -4,7 +4,7 @@
  * operation. For containers and simulated programs, only the data folder counts, and a write is cut only between two pages of 4 KiB.
  *
  * Their operations also have *crash sites*, such as `write of wal/#.log after sync`: the call, the path with `#` for numbers and random
- * parts, and the previous call on that file. A synchronous call of a simulated program cannot be held, so its crash is immediate.
+ * parts, and the previous call on that file. A synchronous call of a simulated Node.js program cannot be held, so its crash is immediate.
  * With `sites` or `holdMs`, the fault is skipped for simulated mechanisms.
  *
  * - `operation`: Crash at the Nth matching operation after the fault starts. Default: 1.

@@ -17,7 +17,7 @@ interface Options {
   readonly version: string;
   readonly baseSeed: number;
   readonly seeds: number;
-  /** The contracts have the `nodes` of the overrides. */
+  /** Whether the contracts were planned for the number of nodes in `--nodes`. */
   readonly isResized?: boolean;
   readonly sabotage?: boolean;
   readonly shard?: Shard;

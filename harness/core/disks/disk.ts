@@ -34,7 +34,7 @@ export type Times = Readonly<Record<FileId, number>>;
 export interface Disk {
   readonly names: Names;
   readonly files: Readonly<Record<FileId, Content>>;
-  /** A file without one counts as new. */
+  /** The modification times. A file that has none here counts as new. */
   readonly times?: Times;
 }
 

@@ -13,7 +13,7 @@ export interface AnswerLoss {
   end(): Evidence;
 }
 
-/** A write that is repeated at once often leaves no trace. It shows if other clients have written in between. */
+/** How long a connection stays silent at most. A repeated write shows only if other clients had time to write in between. */
 const longestSilence: Nanos = 400_000_000;
 
 export function createAnswerLoss(

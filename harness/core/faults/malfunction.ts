@@ -14,7 +14,7 @@ export const malfunctionNote = 'malfunction';
 /** Its data is what the simulator lacks, such as "the system call `inotify_init1`". */
 export const unsimulatedNote = 'not-simulated';
 
-/** Says what the nodes have asked the simulator for in vain, if anything. */
+/** Names what the nodes have asked for and the simulator lacks, if anything. */
 export function describeUnsimulated({ events }: History): string | undefined {
   const notes = events.filter(({ kind, name }) => kind === 'note' && name === unsimulatedNote);
   const listOf = (items: readonly unknown[]): string => [...new Set(items)].sort().join(', ');

@@ -3,7 +3,7 @@ import type { Random } from '../util/random.ts';
 
 export interface UsedBytes {
   readonly file: string;
-  /** All different, so that no flip undoes another. */
+  /** The positions of the bytes. They all differ, so that no flip undoes another. */
   readonly offsets: readonly number[];
 }
 

@@ -27,7 +27,7 @@ export function earlyEndOf(history: History, { steps, faults }: Scenario, wasSto
 /** A service that has failed this many requests in a row has stopped working. */
 const failuresOfOutage = 20;
 
-/** A fault tests nothing if the service had stopped working before it, and never came back. */
+/** Whether any fault met a working service. A fault tests nothing if the service had stopped for good before it. */
 function hasFaultOnWorkingService(history: History): boolean {
   const first = injectedFaults(history).find(({ nemesis }) => nemesis !== hookFault);
   if (first === undefined) return false;

@@ -100,7 +100,7 @@ function faultLines({ faults }: History, from: Nanos, to: Nanos): string[] {
 }
 
 /**
- * Tells each anomaly its episode, and the earliest ones also the steps that led to them.
+ * Adds its episode to each anomaly. The earliest anomalies also get the steps that led to them.
  *
  * @param readLogs is called only if there are stored rounds
  */

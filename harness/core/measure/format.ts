@@ -89,7 +89,7 @@ const plainNames: ReadonlyMap<string, string> = new Map([
 export const anomaliesTitle = (names: readonly string[]): string =>
   names
     .map((name) => plainNames.get(name) ?? name)
-    // Adya's names, such as `G-single`, are no words.
+    // Adya's names, such as `G-single`, keep their hyphens.
     .map((name) => (name.startsWith('G') ? name : name.replaceAll('-', ' ')))
     .join(', ')
     .replace(/^./, (first) => first.toUpperCase());

@@ -7,7 +7,7 @@ import { type Concern, concernsOf, decide } from '../test/decide.ts';
 
 const name = 'situation';
 
-/** Something that a history had the chance to show. It is a concern unless it was seen. */
+/** Evidence that a history could have given, such as the success of a hook. If it is missing, the test is not a plain pass. */
 export interface Sought extends Concern {
   readonly isSeen?: boolean;
   /** Names it in the same way in every trial. Default: `because`. */
@@ -44,6 +44,6 @@ export const situation: Checker = situationWith(() => []);
 export const whyNoSituation = (verdicts: readonly Verdict[]): string | undefined =>
   verdicts.find((verdict) => verdict.checker === name && verdict.valid === 'unknown')?.summary;
 
-/** What a trial has sought, as goals of its search. Another trial may show what this one lacks. */
+/** Returns the evidence that a trial has looked for, as goals of its search. Another trial may show what this one lacks. */
 export const goalsIn = (verdicts: readonly Verdict[]): Readonly<Record<string, boolean>> =>
   Object(verdicts.find(({ checker }) => checker === name)?.details).goals ?? {};

@@ -251,7 +251,7 @@ export interface TestResult
   readonly otherAnomalies?: readonly string[];
   /** The entries of `knownFailures` for its pattern that have not expired. */
   readonly known?: readonly KnownViolation[];
-  /** If it has failed and has such entries: what its runs have left untested or undecided. */
+  /** What its runs have left untested or undecided. Set only for a failed test with entries in `knownFailures`. */
   readonly concerns?: readonly Concern[];
   /** The number of inconclusive runs. */
   readonly inconclusive: number;

@@ -10,7 +10,7 @@ export type SearchCoverage = {
    * a pass partial.
    */
   readonly goals: Readonly<Record<string, boolean>>;
-  /** Clauses on what the promises leave out. */
+  /** Phrases for the summary that say what was not tested because the service does not promise it. */
   readonly remarks: readonly string[];
 };
 

@@ -1,6 +1,6 @@
 /**
  * Decides between pass, partial, inconclusive and known. Scenarios, suites and `crash-states` only say what they saw, as concerns.
- * A violation is no concern: a checker reports it, and `known.ts` says whether it is accepted.
+ * Violations are handled elsewhere: a checker reports each, and `known.ts` says whether it is accepted.
  */
 
 import type { Finding, RunResult, TestResult, Verified } from '../model/finding.ts';

@@ -18,6 +18,6 @@ export const isFailure = (outcome: Outcome): boolean => outcome === 'FAIL' || ou
 /** Something that keeps a test without a new violation from being a plain pass. `decide.ts` explains the kinds. */
 export interface Concern {
   readonly kind: 'wrong-answer' | 'no-evidence' | 'failed-hook' | 'suspicion' | 'cut-short' | 'not-tried';
-  /** For a person, without a full stop. */
+  /** The reason, as a phrase without a full stop. */
   readonly because: string;
 }

@@ -26,7 +26,7 @@ export interface ClientPool {
   play(generator: Generator, phase: 'main' | 'final', done?: () => void): void;
   /** Starts no more operations. Those in flight may still complete. */
   stop(): void;
-  /** Has `resume` continue with this generator. */
+  /** Sets the generator with which `resume` continues. */
   resumeWith(generator: Generator): void;
   /** Continues the load where `stop` left it, with its clients spread evenly over the nodes. */
   resume(): void;

@@ -54,7 +54,7 @@ export function check(
   if (malfunction !== undefined) problems.unshift(describeMalfunction(malfunction));
   const unsimulated = describeUnsimulated(decisive);
   const undecided = checked.verdicts.find(({ valid }) => valid === 'unknown');
-  // As a problem, it is not outvoted by the seeds that pass.
+  // It is reported as a problem, so that the test is inconclusive even if most seeds pass.
   if (unsimulated !== undefined && undecided !== undefined)
     problems.unshift(
       `${unsimulated}, so check this with \`-w docker\`, or list under \`ignore\` in \`programs\` what the service works without: ${undecided.summary}`,

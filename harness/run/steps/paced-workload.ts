@@ -15,7 +15,7 @@ type Preference = (invocation: Invocation) => boolean;
 
 /** The steps go on without an operation that is not due by then. */
 const longestWait = seconds(1);
-/** A generator is pure, so its proposals can be discarded. */
+/** How often the generator is asked for a preferred operation. It is pure, so its other proposals can be discarded. */
 const mostProposals = 100;
 
 export interface WorkloadToPace extends Pick<PacedWorkload, 'definition' | 'checkers'> {
@@ -46,7 +46,7 @@ export function pace(
         return { ...step, thread: step.thread ?? random.pick(free) };
     }
   }
-  /** Undefined if all threads of the node are busy. */
+  /** Asks the generator for its next step at this node. Returns undefined if all threads of the node are busy. */
   function nextStep(node: NodeId, random: Random, prefers: Preference): Step | undefined {
     const free = all.filter((thread) => !busy.has(thread));
     const atNode = free.filter((thread) => nodeOf(thread) === node);

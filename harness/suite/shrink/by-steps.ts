@@ -22,7 +22,7 @@ interface Request {
 
 const defaultLimitMs = 90_000;
 
-/** Resolves to undefined if the history has no rounds, or if they did not fail again. An interruption keeps the smallest run so far. */
+/** Returns the smallest failing run, or undefined if the history has no rounds that fail again. An interruption keeps the smallest run so far. */
 export async function shrinkBySteps(
   session: Session<TaskOptions>,
   history: History,

@@ -59,7 +59,7 @@ async function steps(group: Group, given: Given<Promises>): Promise<string> {
   });
 }
 
-/** Sees each operation succeed. If all is well, that takes one request each, which keeps a shrunk history short. */
+/** Repeats each operation until it succeeds. That usually takes one request each, which keeps a shrunk history short. */
 async function tryEachOperation(group: Group, operate: Generation['operate']): Promise<void> {
   const { promises, clientNodes, has, soFar, now } = group;
   // The split-brain check believes a leader only after two samples.

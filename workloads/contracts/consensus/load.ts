@@ -67,7 +67,7 @@ export function createLoad(group: Group): Generation['operate'] {
   };
 }
 
-/** Sees `cas` and `delete` succeed. Each attempt gets a key of its own, since an earlier one may still take effect. */
+/** Repeats `cas` and `delete` until they succeed. Each attempt gets a key of its own, since an earlier one may still take effect. */
 export async function tryUpdates(group: Group): Promise<void> {
   const send: Group['send'] = async ({ action }) => {
     const { key = '', input, node } = await group.commit();

@@ -4,7 +4,7 @@ import type { Connection, Target } from '../target.ts';
 
 export type PlainConnection = Pick<Connection, 'http'>;
 
-/** A hook that pitchpole has made from a path has `over`, which makes it again for a connection. */
+/** If pitchpole has made the hook from a path, `over` returns a copy that sends its requests over the given connection. */
 export type StatusHook<Hook> = Hook & { readonly over?: (connection: PlainConnection) => Hook };
 
 export function withPlainStatus(target: Target, connection: PlainConnection): Target {

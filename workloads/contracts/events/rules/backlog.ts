@@ -1,4 +1,4 @@
-/** Finds the events that a replicated queue still owes to `take`, and decides when they are lost rather than late. */
+/** Finds the events that `take` has not yet returned from a replicated queue, and decides when they are lost rather than late. */
 import { injectedFaults } from '#harness/core/measure/phases';
 import type { History, Nanos, Operation } from '#harness/core/model/types';
 import { maxOf } from '#workloads/lib/sorted';

@@ -15,7 +15,7 @@ import type { Setup } from './ledger.ts';
 const name = 'takes';
 const maxReported = 5;
 
-/** For one node, and one request at a time. */
+/** Checks the takes of a queue on one node, which gets one request at a time. */
 export const takes = (promises: Promises): Checker => ({
   name,
   check(history) {
@@ -28,7 +28,7 @@ export const takes = (promises: Promises): Checker => ({
   },
 });
 
-/** For replicas, and requests that overlap or arrive late. */
+/** Checks the takes of a replicated queue, whose requests may overlap or arrive late. */
 export const takesAtReplicas = (setup: Setup): Checker => ({
   name,
   check(history) {

@@ -62,7 +62,7 @@ function createEvents(controls: StepControls): () => Invocation {
   return () => ({ action: 'publish', key: 'k1', input: newId() });
 }
 
-/** Takes events at each node that serves, until the queue is empty and owes none. Gives up if it never gets there. */
+/** Takes events at each node that serves, until the queue is empty and no event is missing. Gives up if it never gets there. */
 async function drain(controls: StepControls, given: Given<Promises>, newEvent: () => Invocation): Promise<void> {
   const { clientNodes, send, sleep, within, now, soFar, giveUp } = controls;
   const setup = setupOf(given);

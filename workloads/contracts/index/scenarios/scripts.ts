@@ -92,7 +92,7 @@ const tornWrite = scenario({
 
 const rebuiltDuringWrites = scenario({
   name: 'rebuilt-during-writes',
-  about: 'The index is rebuilt during writes and searches, up to five times.',
+  about: 'The hook `rebuild` or `compact` runs during writes and reads, up to five times.',
   needs: [needsRebuildHook],
   takes: ({ promises }) => seconds(4) + 5 * lagOf(promises),
   async steps(table) {

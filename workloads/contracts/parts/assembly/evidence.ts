@@ -14,7 +14,7 @@ import { endOf, type Injected, isOk } from '../history.ts';
 import { callsOf, hasSucceeded } from '../hooks.ts';
 import { faultsOf, hooksOf, overlaps } from '../rows/timeline.ts';
 
-/** Fewer requests were not what the scenario is about. */
+/** With fewer requests during a fault, the scenario is not about them, and needs no answer to them. */
 const minRequests = 3;
 
 /** Lists the hooks that had to succeed, and the faults under which a request had to be answered. */
@@ -77,7 +77,7 @@ function answerTo(requests: readonly Operation[], sought: Sought): Sought[] {
   return isSeen || requests.length >= minRequests ? [{ ...sought, isSeen }] : [];
 }
 
-/** A refusal is an answer. */
+/** Whether the service has answered, even if with a refusal. */
 const wasAnswered = ({ completion }: Operation): boolean => completion.type !== 'info' && !isLost(completion);
 
 /** The requests that began and ended under one fault of this nemesis and no other. At a node that is cut off, only successes count. */
@@ -99,7 +99,7 @@ function requestsDuring(history: History, nemesis: string): Operation[] {
     });
 }
 
-/** Empty unless the partition cuts off a minority. */
+/** Returns the nodes on the larger side of a partition, or none unless it cuts off a minority. */
 function largerSideOf({ nodes: side, options }: Injected, nodes: readonly NodeId[]): readonly NodeId[] {
   const others = nodes.filter((node) => !side.includes(node));
   return options.between === undefined && others.length > side.length ? others : [];

@@ -21,7 +21,7 @@ const names = [
   'unexpected-value',
 ];
 
-/** These cite their own proofs. With unknown outcomes, another search for a linearization could take minutes. */
+/** The checkers that cite their own proofs. With unknown outcomes, another search for a linearization could take minutes. */
 const searches = ['linearizable', 'lists'];
 
 export const proving = (rule: Checker): Checker => (searches.includes(rule.name) ? rule : withProofs(rule, { names }));

@@ -7,7 +7,7 @@ import { callsOf, hasSucceeded } from '../hooks.ts';
 
 export const membershipHooks = ['leave', 'join'];
 
-/** Makes the hooks need each other and these, for `requireNeeds`. */
+/** Tells `requireNeeds` that each of the two hooks needs the other, and also `needs`. */
 export const membershipNeeds = <Promises>(...needs: Need<Promises>[]): Record<string, Need<Promises>[]> => ({
   leave: [needsHook('join'), ...needs],
   join: [needsHook('leave')],

@@ -82,7 +82,7 @@ export function allReadsOf(history: History): Read[] {
   });
 }
 
-/** These leave the memory and the disk of a node as they are. */
+/** The faults that leave the memory and the disk of a node as they are. */
 const delayingFaults = ['partition', 'pause', 'slow', 'drip', 'stall', 'reset', 'clock', 'disk-slow'];
 
 function mayHaveTaken(fault: Injected, { write, read }: Loss): boolean {

@@ -77,7 +77,7 @@ function between<Item>(sorted: readonly Item[], timeOf: (item: Item) => Nanos, f
 /** From here on, processes are paused. No promised time holds then. */
 export const pausesNote = 'sequences-with-pauses';
 
-/** Returns the history itself if it has no pauses. */
+/** Returns the part of a history before the pauses begin, or the history itself if it has none. */
 export const partBeforePauses = remembered((history: History): History => {
   const start = history.events.find(({ name }) => name === pausesNote);
   return start === undefined ? history : upTo(history, start.at);

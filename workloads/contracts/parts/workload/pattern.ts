@@ -20,7 +20,7 @@ import { searchWorkload } from './steps.ts';
 
 /** For a service whose tests under load do not wait for a recovery. A round cannot end without one. */
 const usualRecoveryTime = seconds(60);
-/** Their final reads wait until the nodes agree, which takes longer after a long outage. */
+/** The workloads whose final reads wait until the nodes agree, which takes longer after a long outage. */
 const eventuallyConsistent = ['broadcast', 'g-set', 'g-counter', 'pn-counter'];
 
 export function workloadPattern(service: SearchedService, load: Scenario): Omit<FailurePattern, 'id' | 'worlds'> {

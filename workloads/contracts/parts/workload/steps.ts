@@ -57,7 +57,7 @@ export async function searchWorkload(plain: StepControls, given: Given): Promise
     rate: Math.min(usualRate, scenario.rate),
     reactsWithin: electionTimeout ?? reactionOfOneNode,
     faults: singleFaults(controls, promises),
-    // Only those keep both sides of a partition under load for long.
+    // Only the single faults keep both sides of a partition under load for long.
     needsSingleFaults: true,
     hooks: chores.map((action) => () => controls.hook({ action, input: null, node: random.pick(clientNodes) })),
     verify: verifying(controls, given, access),
@@ -72,7 +72,7 @@ export async function searchWorkload(plain: StepControls, given: Given): Promise
   });
 }
 
-/** Ends the run in the round that has lost a value, so that this round is told. The final reads then prove the loss. */
+/** Ends the run in the round that has lost a value, so that the report shows this round. The final reads then prove the loss. */
 function verifying(
   controls: StepControls,
   { scenario, recoverWithin }: Given,
