@@ -67,6 +67,7 @@ describe.skipIf(lacksServers('the servers in lockstep'))('the servers in lockste
       format: 'esm',
     });
     cpSync(here('./native'), join(root, 'native'), { recursive: true });
+    cpSync(here('../native/include'), join(root, 'include'), { recursive: true });
   });
 
   it('give one hash in 100 concurrent repeats, whatever the process, thread, user, cache and temporary folder', async () => {
@@ -96,7 +97,7 @@ describe.skipIf(lacksServers('the servers in lockstep'))('the servers in lockste
   it('open no socket or System V segment, and leave nothing after kill -9', async () => {
     const TMPDIR = newFolder('killed');
     const started = spawn(process.execPath, [child, 'idle'], { env: { ...process.env, TMPDIR } });
-    await once(started.stdout, 'data');
+    await once(started.stdout, 'readable');
     const servers = processesIn(TMPDIR);
     const [files, maps] = [servers.flatMap(openFiles), servers.map((pid) => readFileSync(`/proc/${pid}/maps`, 'utf8'))];
     started.kill('SIGKILL');
