@@ -41,7 +41,7 @@ export default {
 };`;
 writeFileSync(join(folder, 'server.js'), server);
 writeFileSync(join(folder, 'pitchpole.config.mjs'), config);
-writeFileSync(join(folder, 'compose.yaml'), 'services: { proxy: { image: nginx, ports: [80] } }');
+writeFileSync(join(folder, 'compose.yaml'), 'services: { proxy: { image: nginx, ports: [80], mem_limit: 1g } }');
 
 const quick = ['--seeds', '1', '--workers', '0', '--reporter', 'line'];
 
@@ -74,7 +74,10 @@ it("the config's code has pitchpole's variables and console", async () => {
 
 it('a service that cannot be simulated is refused if it is alone, and otherwise reported as not tested', async () => {
   const named = await run(['run', 'proxied', '-w', 'sim'], folder);
-  expect([named.code, named.err]).toEqual([64, expect.stringContaining('in `proxy`, the image `nginx`')]);
+  expect([named.code, named.err]).toEqual([
+    64,
+    expect.stringContaining('in `proxy`, `mem_limit` would have no effect'),
+  ]);
   const all = await run(['run', '-w', 'sim', '--grep', 'keys|proxied', ...quick], folder);
   expect([all.code, all.out]).toEqual([2, expect.stringContaining('proxied was not tested.')]);
   const unasked = await run(['run', 'proxied'], folder);
