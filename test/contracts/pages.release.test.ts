@@ -31,7 +31,12 @@ const cases: readonly (readonly [contract: string, flaw: string, scenario: strin
   ['bulkhead', 'shared-pool', 'pool-refills', /hang.*POST \/ \(30 at once\)/],
   ['cache', 'late-fill', 'key-rewritten', /write \w+ (\w+) .*GET.*write.*✕ #\d+ read .*→ \1/],
   ['circuit-breaker', 'opens-on-one-failure', 'brief-failures', /POST \/ HTTP 503.*✕ .*no request to/],
-  ['consensus', 'quorum-of-the-reachable', 'followers-die', /leader.*partition.*write k0 19 at n2 ok.*✕ #\d+ read/],
+  [
+    'consensus',
+    'quorum-of-the-reachable',
+    'followers-die',
+    /killed.*write (\w+) \d+ at n2 ok.*n1: leader.*✕ #\d+ read \1/,
+  ],
   ['events', 'no-outbox', 'consumer-killed', /publish \w+ (\w+) .*killed.*✕ .*without \1/],
   ['fan-out', 'calls-it-whole', 'workers-return-errors', /query.*✕ .*complete=true.*HTTP 503/],
   ['index', 'no-write-ahead-log', 'power-loss', /write.*power cut.*✕ #\d+ find/],
