@@ -38,7 +38,8 @@ export const followingPrimary =
   (cluster, variant) => {
     const client = createClient(cluster, variant);
     const { nodes } = cluster;
-    let position = 0;
+    // A client is replaced after an unknown outcome. With a fixed start, its successors would never get past a dead node.
+    let position = cluster.random.int(0, nodes.length - 1);
     return {
       close: () => client.close(),
       invoke(invocation, done) {
