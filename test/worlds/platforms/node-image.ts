@@ -6,6 +6,7 @@ import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { sourceOf } from './debian.ts';
+import { dropCopiedMounts } from './sandbox.ts';
 
 /** Returns the path of the image's only layer. `installable` names the packages that its apt can install. */
 export async function buildNodeLayer(folder: string, node: string, installable: readonly string[]): Promise<string> {
@@ -15,7 +16,8 @@ export async function buildNodeLayer(folder: string, node: string, installable: 
     APT_CONFIG=$MMDEBSTRAP_APT_CONFIG apt-get -qq -o Dir::Cache::archives="$1/srv" install --download-only ${installable.join(' ')} &&
     dpkg-scanpackages . > Packages`;
   await execa('flock', [
-    ...['--shared', folder, 'unshare', '--mount', 'mmdebstrap', '--variant=minbase'],
+    ...['--shared', folder, 'unshare', '--mount', 'sh', '-c', `${dropCopiedMounts}; exec "$@"`, 'sh'],
+    ...['mmdebstrap', '--variant=minbase'],
     // Otherwise, the package `usrmerge` brings all of Perl, which the original lacks.
     '--hook-dir=/usr/share/mmdebstrap/hooks/merged-usr',
     ...['doc', 'locale'].map((name) => `--dpkgopt=path-exclude=/usr/share/${name}/*`),

@@ -30,9 +30,12 @@ export async function openSandbox(folder: string): Promise<Sandbox> {
   };
 }
 
-/** A copy of a mount from the host's engine would keep a disk in use whose power another test cuts. */
+/** For a new mount namespace only. Its copy of a mount from the host's engine would keep a disk in use whose power another test cuts. */
+export const dropCopiedMounts =
+  'findmnt --raw --output TARGET | grep /volumes/pitchpole- | xargs -r umount --lazy || true';
+
 const setUp = `
-findmnt --raw --output TARGET | grep /volumes/pitchpole- | xargs -r umount --lazy || true
+${dropCopiedMounts}
 mount -t tmpfs -o mode=755 none /run
 ip link set lo up
 echo ready
