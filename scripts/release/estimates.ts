@@ -243,7 +243,7 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/services/stubs': 120,
   'containers/test/catalogue/track-record': 1500,
 
-  'containers/test/package/node-24': 480,
+  'containers/test/package/node-24': 1200,
 
   'platforms/desktop': 480,
   'platforms/first-run': 320,
