@@ -76,10 +76,12 @@ async function check(cwd: string, { variables, fails, known = [] }: Case, seed: 
     pattern.id.endsWith('/generated') &&
     outcome === 'FAIL' &&
     flaws.every(({ fixed }) => fixed?.anomalies.every((anomaly) => known.includes(anomaly)));
-  const others = findings.filter((finding) => known.length === 0 || !isKnown(finding));
+  const others = findings.filter(
+    (finding) => finding.accepted === undefined && (known.length === 0 || !isKnown(finding)),
+  );
   const outcomes = new Set(others.map(({ outcome }) => outcome).filter((outcome) => outcome !== 'SKIPPED'));
   expect([...outcomes]).toEqual([fails === undefined ? 'PASS' : 'FAIL']);
-  const hasSymptom = findings.some(({ pattern, flaws }) =>
+  const hasSymptom = others.some(({ pattern, flaws }) =>
     flaws.some(({ fixed }) => fixed?.anomalies.some((anomaly) => pattern.contract?.symptoms.includes(anomaly))),
   );
   expect(hasSymptom).toBe(fails !== undefined);

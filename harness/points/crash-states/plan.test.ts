@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { historyOf } from '#checkers/lib/history.fixture';
+import { pageSize } from '../../core/disks/disk.ts';
 import { TraceBuilder } from '../../core/disks/disks.fixture.ts';
 import { createRandom } from '../../core/util/random.ts';
 import type { Store } from '../../service/contracts/store.ts';
@@ -63,6 +64,14 @@ it('the disk is also filled at the last write of a point', async () => {
   const full = (await pointsOf(recording)).find(({ fault }) => fault === 'disk-full');
   expect(full?.states).toHaveLength(2);
   expect(full?.states[1]?.moment).toBe(recording.moments.at(-1));
+});
+
+it.each([3, 10, 17])('the disk is also filled at the only write that it cuts short, in page %i', async (unaligned) => {
+  const recording = record((trace) => {
+    for (let page = 0; page < 20; page++) trace.write('./log', page === unaligned ? page - 0.5 : page);
+  });
+  const full = (await pointsOf(recording)).find(({ fault }) => fault === 'disk-full');
+  expect(full?.states.map(({ moment }) => moment.operation.range?.from)).toContain((unaligned - 0.5) * pageSize);
 });
 
 it('random temporary names do not change the IDs of the points', async () => {

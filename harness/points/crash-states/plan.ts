@@ -75,7 +75,7 @@ export async function plan(
   const points = groups.map(
     (states): StatePoint => ({
       ...infoOf(states[0]),
-      states: isCrashState(states[0]) ? diverseFirst(states, recording) : anyAndLast(states),
+      states: isCrashState(states[0]) ? diverseFirst(states, recording) : sampleOfFullDisks(states),
     }),
   );
   return inOrder(random.shuffle(points));
@@ -132,10 +132,21 @@ function takesSpace({ operation: { kind, file } }: Moment, cache: PageCache): bo
   return Math.ceil(current.size / pageSize) > Math.ceil(previous.size / pageSize);
 }
 
-/** A full disk needs a run of its own, so a point gets only two. Its last write finds the most work half done. */
-function anyAndLast(states: StatePoint['states']): StatePoint['states'] {
+/**
+ * A full disk needs a run of its own, so a point gets at most three: a random write, the last, which finds the most work half
+ * done, and one that is cut short if neither of those is.
+ */
+function sampleOfFullDisks(states: StatePoint['states']): StatePoint['states'] {
   const last = states.reduce((latest, state) => (state.moment.count > latest.moment.count ? state : latest));
-  return last === states[0] ? [last] : [states[0], last];
+  const chosen: StatePoint['states'] = last === states[0] ? [last] : [states[0], last];
+  const cutShort = states.find(isCutShort);
+  return cutShort === undefined || chosen.some(isCutShort) ? chosen : [...chosen, cutShort];
+}
+
+/** A full disk still takes the bytes that fit into a file's last page. A write that begins a new page leaves nothing behind. */
+function isCutShort({ moment }: State): boolean {
+  const { kind, range } = moment.operation;
+  return kind === 'write' && range !== undefined && range.from % pageSize !== 0;
 }
 
 /** A store with one file has few points. A header, a write that grows the file and the last one before a sync still differ. */

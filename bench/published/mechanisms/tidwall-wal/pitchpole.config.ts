@@ -22,4 +22,16 @@ const wal = defineService({
   }),
 });
 
-export default defineConfig({ targets: [wal], builtIn: false, world: 'docker' });
+export default defineConfig({
+  targets: [wal],
+  builtIn: false,
+  world: 'docker',
+  knownFailures: [
+    {
+      pattern: 'wal/crash-states',
+      finding: 'disk-full/write:N',
+      until: '2099-12-31',
+      because: 'cases/current-tidwall-wal/known.sh shows it in this release',
+    },
+  ],
+});
