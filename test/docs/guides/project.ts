@@ -10,7 +10,9 @@ import { program, root } from '../../testing/program.ts';
 export type Prepare = (folder: string) => void | Promise<void>;
 
 /** Makes an empty folder inside another before the tests of a file. Afterwards it removes both, and the images built for them. */
-export function useProject(prepare: Prepare, images: readonly string[] = []): () => string {
+export function useProject(prepare: Prepare, imageNames: readonly string[] = []): () => string {
+  // Without a tag, Docker also reads a name such as `db` as the start of any image's ID.
+  const images = imageNames.map((name) => (name.includes(':') ? name : `${name}:latest`));
   let folder = '';
   beforeAll(async () => {
     // The pages use ordinary names, which the developer's own images may have.

@@ -1,11 +1,21 @@
 /** Runs a command that is full of calls of Docker, beside a running stack of the same Compose project. */
-import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { testEnvironment } from '#harness/worlds/compose/resolve/testing/fixtures';
 import { provideImages } from '../../examples/images.ts';
 import { root, run } from '../../testing/program.ts';
+
+/** Returns the variables with which `docker compose` works, if Compose is only installed as a program of its own. */
+function provideComposePlugin(configFolder: string): Record<string, string> {
+  const { PITCHPOLE_COMPOSE: compose } = testEnvironment();
+  if (compose === undefined || spawnSync('docker', ['compose', 'version']).status === 0) return {};
+  mkdirSync(join(configFolder, 'cli-plugins'), { recursive: true });
+  symlinkSync(compose, join(configFolder, 'cli-plugins/docker-compose'));
+  return { DOCKER_CONFIG: configFolder };
+}
 
 test("a suite in a container finds its race, and no call reaches the user's stack", { timeout: 400_000 }, async () => {
   await provideImages(['node:lts-slim', 'postgres:15'], () => {});
@@ -16,6 +26,7 @@ test("a suite in a container finds its race, and no call reaches the user's stac
   mkdirSync(join(folder, 'uploads'));
   writeFileSync(join(folder, 'docker-compose'), '#!/bin/sh\nexec docker compose "$@"\n', { mode: 0o755 });
   const variables = {
+    ...provideComposePlugin(join(folder, '.docker')),
     // Vitest sets it to `/`.
     BASE_URL: '',
     MODULES: join(root, 'node_modules'),
