@@ -60,7 +60,7 @@ describe.skipIf(lacksLinux('the conformance of simulated system calls'))('as on 
     for (const seed of seeds) await expectSame([name], { seed });
   });
 
-  test.each(['connections', 'streams', 'datagrams'])('%s, on loopback and on the network', async (name) => {
+  test.each(['connections', 'streams', 'tcp_info', 'datagrams'])('%s, on loopback and on the network', async (name) => {
     for (const address of [loopback, addressOf(0)]) await expectSame([name], { address });
   });
 

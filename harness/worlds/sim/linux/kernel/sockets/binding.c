@@ -126,11 +126,12 @@ SYSCALL(bind, int descriptor, const void *given, socklen_t size) {
 }
 
 // The backlog has no limit.
-SYSCALL(listen, int descriptor) {
+SYSCALL(listen, int descriptor, unsigned backlog) {
   Socket *socket;
   long error = use_socket(descriptor, &socket);
   if (error < 0) return error;
   if (socket->type == SOCK_DGRAM) return -EOPNOTSUPP;
+  socket->backlog = MIN(backlog, MAX_BACKLOG);
   if (socket->state == LISTENING) return 0;
   if (socket->state != UNCONNECTED || bind_if_needed(socket) < 0 || !socket->is_bound) return -EINVAL;
   if (is_taken(socket, true)) return -EADDRINUSE;

@@ -13,6 +13,7 @@ Socket *queue_connection(Socket *listener, const Address *local, const Address *
   socket->owner = listener->owner;
   socket->local = *local;
   socket->remote = *remote;
+  socket->sent_at = socket->received_at = now;
   if (is_internet(socket)) {
     memcpy(socket->options, listener->options, sizeof socket->options);
     socket->linger = listener->linger;
@@ -38,7 +39,7 @@ void fail_connection(Socket *socket, int error) {
 }
 
 void receive_end(Socket *socket) {
-  socket->is_read_shut = true;
+  socket->is_read_shut = socket->has_peer_ended = true;
   announce(&socket->file, ANY_EVENT);
 }
 
@@ -66,7 +67,7 @@ void disconnect(Socket *socket) {
   if (socket->peer != NULL) leave_peer(socket, resets);
   detach_from_network(socket, resets);
   socket->state = UNCONNECTED;
-  socket->is_read_shut = socket->is_write_shut = false;
+  socket->is_read_shut = socket->is_write_shut = socket->has_peer_ended = false;
 }
 
 static long connect_locally(Socket *socket) {
@@ -83,6 +84,7 @@ static long connect_locally(Socket *socket) {
 
 static void begin_tcp(Socket *socket) {
   socket->is_connect_unreported = true;
+  socket->sent_at = socket->received_at = now;
   if (is_loopback(&socket->remote)) {
     long error = connect_locally(socket);
     if (error < 0) fail_connection(socket, -error);

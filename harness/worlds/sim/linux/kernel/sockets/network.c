@@ -57,6 +57,7 @@ void handle_network_event(const Record *event) {
     break;
   case COMMAND_DATA:
     memcpy(buffer_extend(&socket->received, event->size), event->bytes, event->size);
+    socket->received_at = now;
     update_receive_window(socket);
     announce(&socket->file, READABLE);
     break;

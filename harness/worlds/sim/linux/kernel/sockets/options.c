@@ -147,6 +147,11 @@ SYSCALL(getsockopt, int descriptor, int level, int name, void *to, socklen_t *si
   long error = use_socket(descriptor, &socket);
   if (error < 0) return error;
   if (check_level(socket, level) < 0) return -EOPNOTSUPP;
+  if ((int)*size < 0) return -EINVAL;
+  if (level == IPPROTO_TCP && name == TCP_INFO) {
+    describe_tcp(socket, to, size);
+    return 0;
+  }
   OptionValue value = {.number = option_of(socket, level, name)};
   socklen_t length = index_of(level, name) >= 0 ? sizeof value.number : 0;
   if (length == 0 && level == SOL_SOCKET) length = describe_socket(socket, name, &value);

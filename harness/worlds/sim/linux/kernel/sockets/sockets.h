@@ -7,6 +7,7 @@
 
 // Linux's default.
 #define RECEIVE_BUFFER_SIZE ((size_t)212992)
+#define MAX_BACKLOG 4096U
 #define MAX_OPTIONS 40
 
 struct Address {
@@ -36,11 +37,13 @@ typedef struct Socket {
   struct Socket *peer; // the other end of a connection inside this machine
 
   Buffer received; // bytes, datagrams, or a listener's connections
-  size_t bytes_read;
+  size_t bytes_read, bytes_sent;
+  long sent_at, received_at; // of the last data, or when the connection began
+  unsigned backlog;
   Rights *rights;
   int error;
   bool is_connect_unreported;
-  bool is_read_shut, is_write_shut;
+  bool is_read_shut, is_write_shut, has_peer_ended;
   bool is_send_buffer_full, is_receive_buffer_full;
 
   int options[MAX_OPTIONS];
@@ -107,6 +110,9 @@ void drop_all_rights(Socket *socket);
 void set_default_options(Socket *socket);
 int option_of(const Socket *socket, int level, int name);
 void apply_keep_alive(const Socket *socket);
+
+// tcp-info.c
+void describe_tcp(const Socket *socket, void *to, socklen_t *size);
 
 // network.c
 void attach_to_network(Socket *socket);

@@ -48,6 +48,7 @@ static bool send_piece(Socket *socket, Transfer *transfer) {
   if (peer != NULL) {
     if (!take_into_buffer(transfer, &peer->received, size)) return false;
     queue_rights(peer, transfer, size);
+    peer->received_at = now;
     update_receive_window(peer);
     announce(&peer->file, READABLE);
   } else if (socket->id != 0) {
@@ -59,6 +60,8 @@ static bool send_piece(Socket *socket, Transfer *transfer) {
     transfer->left -= size;
     fail_connection(socket, EPIPE);
   }
+  socket->bytes_sent += size;
+  socket->sent_at = now;
   return true;
 }
 

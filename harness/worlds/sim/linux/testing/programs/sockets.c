@@ -1,8 +1,8 @@
 // Conformance of sockets. The argument is the machine's own address.
 #include "cases.h"
 #include <ifaddrs.h>
+#include <linux/tcp.h>
 #include <net/if.h>
-#include <netinet/tcp.h>
 
 static int option(int descriptor, int level, int name) {
   int value;
@@ -74,6 +74,49 @@ CASE(streams) {
   close(pair[0]);
   while ((size = recv(pair[1], buffer, sizeof buffer, MSG_WAITALL)) > 0) sent -= size;
   SHOW(sent);
+}
+
+static struct tcp_info info_of(int descriptor) {
+  struct tcp_info info = {0};
+  SHOW(getsockopt(descriptor, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){sizeof info}));
+  return info;
+}
+
+CASE(tcp_info) {
+  struct sockaddr_in address = ipv4(arguments[0], 0);
+  int listener = bound_socket(SOCK_STREAM, &address), client = socket(AF_INET, SOCK_STREAM, 0);
+  SHOW(info_of(client).tcpi_state);
+  const socklen_t sizes[] = {0, 1, 104, 224, -1};
+  for (int i = 0; i < 5; i++) {
+    socklen_t size = sizes[i];
+    memset(buffer, 'x', 256);
+    if (SHOW(getsockopt(client, IPPROTO_TCP, TCP_INFO, buffer, &size)) == 0) SHOW(buffer[SHOW(size)]);
+  }
+  SHOW(option(socket(AF_INET, SOCK_DGRAM, 0), IPPROTO_TCP, TCP_INFO));
+  SHOW(option(socket(AF_UNIX, SOCK_STREAM, 0), IPPROTO_TCP, TCP_INFO));
+
+  listen(listener, 7);
+  connect(client, &address, sizeof address);
+  await(listener, POLLIN);
+  struct tcp_info info = info_of(listener);
+  printf("%d %d %d\n", info.tcpi_state, info.tcpi_unacked, info.tcpi_sacked);
+  int server = accept(listener, NULL, NULL);
+  SHOW(write(client, "hello", 5));
+  await(server, POLLIN);
+  info = info_of(client);
+  printf("%d %d %d\n", info.tcpi_state, info.tcpi_total_retrans, (int)info.tcpi_bytes_sent);
+  SHOW(info.tcpi_rtt > 0 && info.tcpi_rto > info.tcpi_rtt && info.tcpi_snd_mss > 0 && info.tcpi_snd_cwnd > 0);
+  SHOW(info_of(server).tcpi_bytes_received);
+  usleep(50000);
+  SHOW(info_of(server).tcpi_last_data_recv >= 30);
+
+  shutdown(client, SHUT_WR);
+  await(server, POLLRDHUP);
+  SHOW(info_of(server).tcpi_state);
+  SHOW(info_of(server).tcpi_bytes_received);
+  close(server);
+  await(client, POLLRDHUP);
+  SHOW(info_of(client).tcpi_state);
 }
 
 CASE(datagrams) {
