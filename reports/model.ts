@@ -1,6 +1,7 @@
 /** What all reporters say about a finding: its status, its sentence, its replay command, and the totals. */
 
 import { lineageOf } from '../harness/core/codec/header.ts';
+import { caveatsOf, listCaveats } from '../harness/core/faults/caveats.ts';
 import { failedEpisodeOf } from '../harness/core/measure/episodes.ts';
 import { formatCount, percent } from '../harness/core/measure/format.ts';
 import {
@@ -113,10 +114,11 @@ export function testSentence(result: TestResult): string {
     return sentence(sweep.partial ? coverageText([sweep], false) : `no violation at ${pointTotals(sweep)}`);
   if (outcome === 'PASS' && result.search !== undefined) return sentence(because);
   const proof = result.test.scenario?.steps && measuresOf(result.shown?.verdicts ?? []);
-  if (outcome === 'PASS' && proof?.length) return proof.map(sentence).join(' ');
+  if (outcome === 'PASS' && proof?.length) return [...proof, ...caveatLines(result)].map(sentence).join(' ');
   if (outcome === 'PASS' && !ranBuggy(result)) {
     const under = faults === 0 ? '' : ` under ${plural(faults, 'fault')}`;
-    return sentence(`no violation in ${plural(operations, 'operation')}${under}: ${because}`);
+    const summary = `no violation in ${plural(operations, 'operation')}${under}: ${because}`;
+    return [summary, ...caveatLines(result, true)].map(sentence).join(' ');
   }
   // The anomaly of the shrunk run is easier to follow.
   const run = outcome === 'PASS' ? (shrunk?.run ?? runOf(result)) : failure === 'violation' ? runOf(result) : undefined;
@@ -186,7 +188,16 @@ export const skippedChecks = ({ tests }: Finding): readonly string[] => [
 
 /** The measurements from a run of a user's program. Those of a test of points cover all of its runs. */
 export const measures = ({ tests }: Finding): readonly string[] =>
-  tests.flatMap(({ shown, sweep }) => sweep?.account ?? measuresOf(shown?.verdicts ?? []));
+  tests.flatMap((result) => {
+    const { shown, sweep } = result;
+    return [...(sweep?.account ?? measuresOf(shown?.verdicts ?? [])), ...caveatLines(result, sweep !== undefined)];
+  });
+
+/** @param withShown also those of the shown run, which are otherwise among its measurements */
+function caveatLines({ shown, otherCaveats = [] }: TestResult, withShown = false): string[] {
+  const caveats = [...(withShown ? caveatsOf(shown?.verdicts) : []), ...otherCaveats];
+  return caveats.length === 0 ? [] : [`Partial${withShown ? '' : ' in other runs'}: ${listCaveats(caveats)}.`];
+}
 
 /** The command that repeats the run that decided the outcome. */
 export function findingReplay(finding: Finding): string | undefined {

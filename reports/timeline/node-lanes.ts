@@ -1,4 +1,5 @@
 /** The lanes of a timeline that show what each node was: leader, down, paused, or in a state of its own. */
+import { caveatNote } from '../../harness/core/faults/caveats.ts';
 import { unsimulatedNote } from '../../harness/core/faults/malfunction.ts';
 import { deathsOf } from '../../harness/core/measure/deaths.ts';
 import { stubNotes } from '../../harness/core/model/stack/stub.ts';
@@ -40,6 +41,7 @@ const notesOfHarness: readonly (string | undefined)[] = [
   assembledNote,
   substitutionNote,
   unsimulatedNote,
+  caveatNote,
   stubNotes.start,
   stubNotes.end,
 ];

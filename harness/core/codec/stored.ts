@@ -57,7 +57,8 @@ type Unchanged =
   | 'measurements'
   | 'violations'
   | 'known'
-  | 'concerns';
+  | 'concerns'
+  | 'otherCaveats';
 
 export interface FlawFinding extends Pick<model.TestResult, Unchanged | 'otherAnomalies' | 'operations' | 'faults'> {
   readonly flaw: Flaw;

@@ -210,6 +210,8 @@ export interface Verified<Run = RunResult> extends RunTotals {
   readonly marks: Readonly<Record<string, number>>;
   /** The pairs of role and fault that any run injected. */
   readonly faultPairs?: readonly string[];
+  /** What limited the proof of any run, as clauses. A pass is then partial. */
+  readonly caveats?: readonly string[];
 }
 
 /** An unexpected error, which ends a test. */
@@ -253,6 +255,8 @@ export interface TestResult
   readonly known?: readonly KnownViolation[];
   /** What its runs have left untested or undecided. Set only for a failed test with entries in `knownFailures`. */
   readonly concerns?: readonly Concern[];
+  /** What limited the proof of other runs, but not of `shown`. A pass is then partial. */
+  readonly otherCaveats?: readonly string[];
   /** The number of inconclusive runs. */
   readonly inconclusive: number;
   /** The first run that did not pass cleanly, or else a typical one. */

@@ -52,8 +52,14 @@ export function decide(concerns: readonly Concern[]): Decision {
 export const isPartialPass = (result: TestResult): boolean => result.sweep?.partial === true || isIncomplete(result);
 
 /** Whether a scenario has left out a part. */
-export const isIncomplete = ({ search, shown }: TestResult): boolean =>
-  (search === undefined ? untestedOf(shown?.verdicts) : concernsOfSearch(search)).length > 0;
+export const isIncomplete = (result: TestResult): boolean =>
+  (result.search === undefined ? untestedBy(result) : concernsOfSearch(result.search)).length > 0;
+
+/** What the shown run of a test has left out, and the caveats of its other runs. */
+export const untestedBy = ({ shown, otherCaveats = [] }: TestResult): readonly string[] => [
+  ...untestedOf(shown?.verdicts),
+  ...otherCaveats,
+];
 
 /** Decides a pattern's result apart from its known failure. `knownFailures` accepts the violation, but no concern. */
 export const decideBesideKnown = ({ accepted, tests }: Finding): Decision =>
@@ -62,8 +68,8 @@ export const decideBesideKnown = ({ accepted, tests }: Finding): Decision =>
 export const hasUnacceptedDoubt = (finding: Finding): boolean => decideBesideKnown(finding).kind === 'inconclusive';
 
 /** Lists what the runs of a failed test have left open, which its outcome does not show. */
-export function concernsOfRuns({ tried, failed, inconclusive }: Verified): Concern[] {
-  const concerns = failed.flatMap(concernsOfFailedRun);
+export function concernsOfRuns({ tried, failed, inconclusive, caveats = [] }: Verified): Concern[] {
+  const concerns = [...failed.flatMap(concernsOfFailedRun), ...concernsOf('not-tried', caveats)];
   const hasPassed = tried > failed.length + inconclusive.length;
   if (!hasPassed && failed.every(({ earlyEnd }) => earlyEnd?.isBeforeFaults))
     concerns.push({ kind: 'no-evidence', because: 'no fault was injected before the failure cut the test short' });
@@ -81,9 +87,10 @@ function concernsOfFailedRun({ earlyEnd, verdicts, doubts }: RunResult): Concern
   return concernsOf('not-tried', [...untestedOf(verdicts), ...undecided, ...doubts]);
 }
 
-function concernsOfTest({ sweep, concerns, shown }: TestResult): readonly Concern[] {
+function concernsOfTest(result: TestResult): readonly Concern[] {
+  const { sweep, concerns } = result;
   if (sweep !== undefined) return concernsOfSweep(sweep);
-  return concerns ?? concernsOf('not-tried', untestedOf(shown?.verdicts));
+  return concerns ?? concernsOf('not-tried', untestedBy(result));
 }
 
 /** Lists what may be another bug: a point without a verdict, an unexplained wrong answer, or a failure of the user's suite. */

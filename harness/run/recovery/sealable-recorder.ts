@@ -2,6 +2,7 @@
  * Keeps the recovery check out of the history. Checkers take the final reads for the last word, so a write after them would
  * look lost.
  */
+import { caveatNote } from '../../core/faults/caveats.ts';
 import { malfunctionNote } from '../../core/faults/malfunction.ts';
 import { createRecorder, type Recorder } from '../../core/history/history.ts';
 import { invariantNote, type Nanos, noRecoveryNote, type Operation } from '../../core/model/types.ts';
@@ -38,7 +39,7 @@ export function createSealableRecorder(inner: Recorder): SealableRecorder {
         const isFailure = event.kind === 'crashed' || failureNotes.includes(event.name);
         if (sealed === undefined || event.at <= sealed.at || isFailure) inner.event(event);
         // The result of the recovery check has the time of its start too.
-        else if (event.name === malfunctionNote) inner.event({ ...event, at: sealed.at });
+        else if (event.name === malfunctionNote || event.name === caveatNote) inner.event({ ...event, at: sealed.at });
       },
       message(message) {
         if (sealed === undefined) inner.message(message);

@@ -1,3 +1,4 @@
+import { withCaveats } from '../../core/faults/caveats.ts';
 import {
   describeMalfunction,
   describeUnsimulated,
@@ -111,7 +112,7 @@ function checkHistory(
   const placed = scenario.steps?.hasEpisodes ? withEpisodes(verdicts, history, () => readLogLines(logs)) : verdicts;
   const all = scenario.checkCoverage === true ? withCoverage(placed, history) : placed;
   return {
-    verdicts: withSubstitutions(withUnknownHosts(all, history), history),
+    verdicts: withCaveats(withSubstitutions(withUnknownHosts(all, history), history), history),
     anomalies: [...names].sort(),
     ...defined({ signal }),
   };

@@ -1,5 +1,6 @@
 /** Adds up the runs of a test: within a batch, across batches and across shards. */
 
+import { caveatsOf, mergeCaveats } from '../../core/faults/caveats.ts';
 import { storedRoundsOf } from '../../core/measure/episodes.ts';
 import {
   leastServed,
@@ -70,8 +71,12 @@ export function verifiedOf(run: RunResult): Verified {
     ...defined({ faultPairs }),
     ...worstOf(measurementsOf(run)),
     ...addedUp(valid === 'invalid' ? violationsIn(run) : []),
+    ...withAll(caveatsOf(run.verdicts)),
   };
 }
+
+const withAll = (caveats: readonly string[]): Pick<Verified, 'caveats'> =>
+  caveats.length === 0 ? {} : { caveats: mergeCaveats(caveats) };
 
 const violationKey = ({ checker, anomaly }: ViolationCount): string => `${anomaly} ${checker}`;
 
@@ -117,6 +122,7 @@ export function addVerified(a: Verified, b: Verified, baseSeed?: number): Verifi
     ...defined({ leastServed: leastServed([a.leastServed, b.leastServed]) }),
     ...worstOf([...(a.measurements ?? []), ...(b.measurements ?? [])]),
     ...addedUp([...(a.violations ?? []), ...(b.violations ?? [])]),
+    ...withAll([...(a.caveats ?? []), ...(b.caveats ?? [])]),
     marks: addMarks(a.marks, b.marks),
     ...(faultPairs.length === 0 ? {} : { faultPairs }),
   };

@@ -1,5 +1,6 @@
 /** Turns the runs of one test into its result, for a suite, a merged suite and a single run alike. */
 
+import { caveatsOf } from '../../core/faults/caveats.ts';
 import type { ResolvedRun, RunResult, TestEvidence, TestResult } from '../../core/model/finding.ts';
 import type { WorldKind } from '../../core/model/types.ts';
 import { concernsOfSearch } from '../../core/search/trials.ts';
@@ -50,6 +51,9 @@ export function resultOf(runs: TestRuns, context: TestContext): TestResult {
   const canReplay = run !== undefined && (run.schedule === undefined || stored?.seed === run.seed);
   const anomalies = new Set(all.failed.flatMap((failed) => failed.anomalies));
   const others = [...anomalies].filter((name) => !shown?.anomalies.includes(name));
+  // The totals of a search have its caveats.
+  const caveats = search === undefined ? (all.caveats ?? []) : [];
+  const otherCaveats = caveats.filter((caveat) => !caveatsOf(shown?.verdicts).includes(caveat));
   const mayBeKnown = known !== undefined && sweep === undefined && all.failed.length > 0;
   return {
     test,
@@ -60,6 +64,7 @@ export function resultOf(runs: TestRuns, context: TestContext): TestResult {
     tried: all.tried,
     failedSeeds: all.failed.map(({ seed }) => seed),
     ...(others.length > 0 && { otherAnomalies: others }),
+    ...(otherCaveats.length > 0 && { otherCaveats }),
     ...defined({ violations: all.violations, known }),
     ...(mayBeKnown && { concerns: search ? concernsOfSearch(search) : concernsOfRuns(all) }),
     inconclusive: search?.inconclusive ?? all.inconclusive.length,

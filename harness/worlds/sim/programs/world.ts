@@ -18,6 +18,7 @@ import type { StubServer } from '../../common/stubs/server.ts';
 import { createTasks, type Tasks } from '../../common/tasks.ts';
 import { startJitterDefault } from '../options.ts';
 import { recordCalls } from './cluster/calls.ts';
+import { createCaveats } from './cluster/caveats.ts';
 import { type Clients, createClients } from './cluster/clients.ts';
 import { createCluster } from './cluster/cluster.ts';
 import { createLogs, type Logs } from './cluster/logs.ts';
@@ -54,7 +55,9 @@ export async function createProgramWorld(
   const clients = createClients(kernel, deployment.clients);
   const logs = createLogs(options, deployment, clients);
   const tasks = createTasks(options);
-  const services = deployed.map(([id, program]) => createService(id, program, { ...options, clients, logs, tasks }));
+  const caveats = createCaveats(recorder, clients);
+  const parts = { ...options, clients, logs, tasks, caveats };
+  const services = deployed.map(([id, program]) => createService(id, program, parts));
   // Decoding calls is slow and does not change the run, so it is left to the runs that are shown or that trap calls.
   const needsCalls = options.messages && target.system?.recordCalls === true;
   const calls = needsCalls ? recordCalls(clients, recorder, logs.mask) : undefined;
@@ -105,6 +108,7 @@ export async function createProgramWorld(
     connection,
     async run(finished) {
       await loop.run(finished).catch((error: unknown) => Promise.reject(withUnsimulated(error, options)));
+      caveats.record();
       calls?.finish();
       stubs?.finish();
     },

@@ -1,7 +1,6 @@
 /** A program in place of a container: its restart policy, its readiness, and what the history records of its life. */
 import { constants } from 'node:os';
 import { unsimulatedNote } from '#harness/core/faults/malfunction';
-import { untestedNote } from '#harness/core/model/steps';
 import { type NodeId, substitutionNote } from '#harness/core/model/types';
 import type { WorldOptions } from '#harness/core/model/world';
 import { errorMessage } from '#harness/core/util/errors';
@@ -12,6 +11,7 @@ import type { StartingNode } from '#harness/worlds/common/start-up/model';
 import type { Tasks } from '#harness/worlds/common/tasks';
 import type { DeployedProgram, ProgramSettings } from '../deployment.ts';
 import type { ProgramHost } from '../host.ts';
+import type { Caveats } from './caveats.ts';
 import type { Clients } from './clients.ts';
 import type { Logs } from './logs.ts';
 
@@ -26,6 +26,7 @@ export interface ServiceParts extends Pick<WorldOptions, 'target' | 'roles' | 'r
   readonly clients: Clients;
   readonly logs: Logs;
   readonly tasks: Tasks;
+  readonly caveats: Caveats;
 }
 
 /** A program may start another one under a new name each time. */
@@ -33,7 +34,7 @@ const maxSubstitutions = 50;
 
 export function createService(id: NodeId, deployed: DeployedProgram, parts: ServiceParts): Service {
   const { program, settings } = deployed;
-  const { target, roles, recorder, clients, logs, tasks } = parts;
+  const { target, roles, recorder, clients, logs, tasks, caveats } = parts;
   const { kernel } = clients.host;
   const { scheduler } = kernel;
   const isHelper = !Object.hasOwn(roles, id);
@@ -101,13 +102,8 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
         // Clients get no faults, so they must not be left with half-open connections.
         if (kind === 'power-cut') {
           for (const socket of clients.host.sockets()) if (socket.peer.host === host) socket.wasReset();
-          const hasData = kernel.internet.hosts.some(({ disk }) => disk.list().length > 0);
-          if (recorder.header.linux !== undefined && !hasData)
-            noteOnce(
-              untestedNote,
-              'no node had a file in its `dataFolder` at a power loss, and other files survive one',
-            );
         }
+        caveats.changed(id, kind);
         if (clients.hasBegun() && !isHelper) recorder.event({ at: clients.now(), node: id, kind });
       },
     },
