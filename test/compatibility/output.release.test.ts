@@ -17,12 +17,17 @@ interface Output {
   readonly stored: readonly unknown[];
 }
 
-const recorded = ['1f1cbc9', 'df2d2cfd', '7f2163ce', 'bd3bd5ce', '5dab48c2'].flatMap((commit) =>
+const recorded = ['1f1cbc9', 'df2d2cfd', '7f2163ce', 'bd3bd5ce', '5dab48c2', '902ee51c'].flatMap((commit) =>
   Object.entries(readRecord<Record<string, Output & { words: string[] }>>(`${commit}-output.json.gz`)),
 );
 
+/** A search may draw and play its trials differently in each release, so only its fields and their types are kept. */
+const dependsOnTrials = / = |\.coverage\.(counts|goals)\.|\.earlyEnd\.|\.acceptedCrashes\[/;
+
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-output-'));
 cpSync(new URL('project', import.meta.url), folder, { recursive: true });
+// Some commands replay its histories.
+restoreRun('902ee51c-node', folder);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 it.each(recorded)('%s', async (_, { words, ...before }) => {
@@ -37,7 +42,9 @@ it.each(recorded)('%s', async (_, { words, ...before }) => {
   // `crash --keep-going` stored the points after a failure as a second run, which wrongly said that the test had passed.
   const expected =
     words[0] === 'crash' && words.includes('--keep-going') ? { ...before, stored: before.stored.slice(0, 1) } : before;
-  expect([...new Set(factsOf(expected))].filter((fact) => !now.has(fact))).toEqual([]);
+  const isSearch = words.includes('--search') || (words[0] === 'replay' && words.includes('--seeds'));
+  const facts = [...new Set(factsOf(expected))].filter((fact) => !isSearch || !dependsOnTrials.test(fact));
+  expect(facts.filter((fact) => !now.has(fact))).toEqual([]);
 });
 
 it.each([

@@ -1,7 +1,8 @@
 /**
  * Everything that earlier releases offered must keep working. Each `<commit>.json` was recorded from a build of that commit,
  * and each `<commit>-run.json.gz` holds the files of a run that it stored. Never edit them. From `1f1cbc9` on, the first has only
- * what that commit added. `types-*.ts` cover the types, and `output.release.test.ts` the JSON and the config of a service.
+ * what that commit added. `types-*.ts` cover the types, `output.release.test.ts` the JSON and the config of a service,
+ * and `searches/` the stored searches.
  */
 
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -109,6 +110,7 @@ const samples: Readonly<Record<string, unknown>> = {
   scenario: 'user-returns',
   nights: 'nights',
   allowSuiteFailure: true,
+  search: '10m',
 } satisfies root.Config;
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-releases-'));
@@ -122,7 +124,7 @@ const missing = (expected: Lists, actual: (group: string) => readonly string[] |
     return names.filter((name) => !present.includes(name)).map((name) => `${group}: ${name}`);
   });
 
-describe.each(['34a9c90', 'e7ee2eb', '1f1cbc9', 'df2d2cfd', '7f2163ce', 'bd3bd5ce', '5dab48c2'])(
+describe.each(['34a9c90', 'e7ee2eb', '1f1cbc9', 'df2d2cfd', '7f2163ce', 'bd3bd5ce', '5dab48c2', '902ee51c'])(
   'release %s',
   (commit) => {
     const release = readRecord<Release>(`${commit}.json`);

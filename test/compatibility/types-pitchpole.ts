@@ -220,6 +220,7 @@ export type {
   SpanInput,
   Sql,
   SqlQuery,
+  SqlTransactionOptions,
   Stage,
   Stages,
   Step,

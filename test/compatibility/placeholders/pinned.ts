@@ -43,7 +43,7 @@ export function regeneratesDefaultRuns(choose: Choice): void {
 }
 
 export function regeneratesContracts(choose: Choice): void {
-  describe.each(['7f2163ce', 'bd3bd5ce', '5dab48c2'])('the contracts of %s', (commit) => {
+  describe.each(['7f2163ce', 'bd3bd5ce', '5dab48c2', '902ee51c'])('the contracts of %s', (commit) => {
     for (const placeholder of choose(read(`${commit}-contracts`))) {
       it(titleOf(placeholder), async () => {
         const { owner, header, hash } = placeholder;

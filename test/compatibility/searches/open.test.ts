@@ -1,0 +1,33 @@
+/** A stored search opens and is reported, on any host and without its config. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { runCli } from '#cli/testing/run-cli';
+import { readHistory } from '#harness/histories/history-file';
+import { restoreSearch, storedRun, storedSearches } from './stored.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'pitchpole-searches-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+describe.each(storedSearches)('the stored search $record', (search) => {
+  const restored = restoreSearch(search, folder);
+
+  it.each(Object.entries(search.histories))('has all of the history %s', (name, anomalies) => {
+    const run = storedRun(restored, name);
+    const { history, torn } = readHistory(run.file);
+    expect(run.anomalies.toSorted()).toEqual(anomalies);
+    expect([torn, history.operations.length]).toEqual([undefined, run.operations]);
+    expect(run.history).toEqual(history);
+  });
+
+  if (search.record !== search.kind) return;
+
+  it('is reported with the steps of its failure', async () => {
+    expect(await runCli(folder, ['report', restored])).toMatchObject({ code: 0, err: '' });
+    const page = (name: string): string => readFileSync(join(restored, `${name}.html`), 'utf8');
+    expect(page('unsynced-generated')).toContain('The steps of round 1');
+    expect(page('synced-generated')).toMatch(/0 of \d+ trials failed/);
+    expect(page('index')).toContain('unsynced/generated');
+  });
+});
