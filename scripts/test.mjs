@@ -2,16 +2,12 @@
 // `--all` adds the seeds and the tests that are otherwise left to the release suite.
 import { fileURLToPath } from 'node:url';
 import { runStages } from './stages.mjs';
+import { biome, build, lintC, lintPerl, typecheck, vitest } from './tools.mjs';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 
 const words = process.argv.slice(2);
-const isSample = !words.includes('--all');
-process.env.PITCHPOLE_TEST_SAMPLE = isSample ? '1' : '0';
-
-const reporters = ['minimal', './scripts/skipped-tests.ts', './scripts/tally-reporter.ts'];
-const vitestFlags = [...reporters.map((name) => `--reporter=${name}`), ...(isSample ? ['--tagsFilter=!release'] : [])];
-const vitest = (node, ...args) => node('node_modules/vitest/vitest.mjs', 'run', ...vitestFlags, ...args);
+process.env.PITCHPOLE_TEST_SAMPLE = words.includes('--all') ? '0' : '1';
 
 /** Chromium drops its open requests when a network interface appears, so this test must not run beside containers. */
 const inChromium = 'test/package/porcupine-browser.e2e.test.ts';
@@ -19,7 +15,7 @@ const inChromium = 'test/package/porcupine-browser.e2e.test.ts';
 const phases = [
   // The installations mostly wait for the network. They share a lane because apt-get cannot run twice at once.
   [
-    { build: (node) => node('scripts/build.mjs') },
+    { build },
     {
       browser: (node) => node('scripts/browser-needs.mjs'),
       compose: (node) => node('scripts/compose-needs.mjs'),
@@ -38,15 +34,8 @@ const phases = [
     {
       containers: async (node) =>
         (await node('scripts/container-needs.mjs')) || vitest(node, '--config', 'vitest.docker.config.ts'),
-      lint: async (node) =>
-        Math.max(
-          await node('node_modules/@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '.'),
-          await node('node_modules/tsx/dist/cli.mjs', 'scripts/lint-c.ts'),
-          await node('node_modules/tsx/dist/cli.mjs', 'scripts/lint-perl.ts'),
-        ),
-      // Each further thread would check the shared types again, and the build has already emitted the declarations.
-      typecheck: (node) =>
-        node('node_modules/typescript/bin/tsc', '-p', 'tsconfig.json', '--singleThreaded', '--declaration', 'false'),
+      lint: async (node) => Math.max(await biome(node, '.'), await lintC(node), await lintPerl(node)),
+      typecheck,
       knip: (node) => node('node_modules/knip/bin/knip.js'),
     },
   ],
