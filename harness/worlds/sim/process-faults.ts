@@ -24,10 +24,14 @@ type Host = Pick<
   | 'resume'
 >;
 
-/** @param filesOf the files that a corruption may hit. Default: those whose name on the disk matches. */
+/**
+ * @param filesOf the files that a corruption may hit. Default: those whose name on the disk matches.
+ * @param onCorrupted is called while the node is still down
+ */
 export function processFaults<H extends Host>(
   { hostsOf, activate, activateEach }: Injector<H>,
   filesOf?: (host: H, corruption: Corruption) => readonly string[],
+  onCorrupted?: (host: H) => void,
 ): Required<Pick<FaultTable, ProcessFault>> & Pick<Cluster, 'restart'> {
   /** Takes the process down, then runs `after`, which may change the machine and returns details for the evidence. */
   const down = (
@@ -76,11 +80,13 @@ export function processFaults<H extends Host>(
         (host) => {
           const { disk } = host;
           const files = filesOf?.(host, corruption);
-          if (!(files ?? disk.list()).some((file) => (disk.read(file)?.length ?? 0) > 0)) {
+          if (!(files ?? disk.list()).some((file) => disk.lengthOf(file) > 0)) {
             return { took: false, how: 'no data on disk to corrupt', nothingToDo: true };
           }
           damaged.add(host);
-          return down(host, 'killed', () => `${disk.corrupt(corruption, files)}`);
+          const evidence = down(host, 'killed', () => `${disk.corrupt(corruption, files)}`);
+          onCorrupted?.(host);
+          return evidence;
         },
         (host) => (damaged.has(host) ? release(host) : { took: true, how: 'nothing to heal' }),
       );

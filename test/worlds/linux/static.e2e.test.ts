@@ -58,6 +58,16 @@ describe.skipIf(lacksLinux('a simulated static program'))('a static program', { 
     expect([code, out]).toEqual([2, expect.stringContaining('no node had a file in its `dataFolder`')]);
   });
 
+  test('passes only in part if it reads files outside its data folder, unless they are ignored', async () => {
+    const command = ['/app/cases', 'store', 'strays', 'locks'];
+    const words = [...powerLoss, '--fail-on', 'partial'];
+    const { code, out } = await run(words, await createProject({ command }));
+    expect([code, out]).toEqual([2, expect.stringContaining('disk faults did not reach `/tmp/')]);
+    const ignored = await run(words, await createProject({ command }, "programs: { n1: { ignore: ['/tmp'] } },"));
+    expect(ignored.out).toMatch(/PASS/);
+    expect(ignored.out).not.toContain('did not reach');
+  });
+
   test('needs its image for a health check in a shell', async () => {
     const folder = await createProject({ command: ['/app/cases', 'store'], healthCheck: { command: 'true' } });
     const { code, err } = await run(powerLoss, folder);

@@ -17,7 +17,10 @@ export interface ServiceProgram {
   readonly workingFolder?: string | URL;
   /** Packages whose native addons may run, besides `bcrypt` and `argon2`. An addon must only compute: no files, network, clock or randomness. */
   readonly addons?: readonly string[];
-  /** Compose keys and system calls that cannot be simulated and that the program works without, such as `mem_limit` or `inotify_init1`. */
+  /**
+   * Compose keys and system calls that cannot be simulated and that the program works without, such as `cpus` or `inotify_init1`.
+   * Also the absolute paths of files and folders outside the `dataFolder` that hold no data, such as a cache.
+   */
   readonly ignore?: readonly string[];
   /** Without containers: the TCP ports that it listens on. Clients use the first. Default: none, or the server's standard port. */
   readonly ports?: readonly number[];

@@ -46,6 +46,8 @@ export interface SimDisk extends Disk {
   heal(fault: DiskFault): void;
   /** The active faults. */
   faults(): readonly DiskFault[];
+  /** How often a power loss, a wipe or a corruption has hit the disk. */
+  losses(): number;
   /** Deletes all files and returns their number. */
   wipe(): number;
   /** Corrupts one non-empty file and describes the damage. Returns `undefined` if there is none. Default for `among`: those whose name matches. */
@@ -79,6 +81,7 @@ export function createDisk(scheduler: Scheduler, random: Random, options: DiskOp
   let lastDirectorySync: Nanos = 0;
   /** Incremented by a power loss or a wipe, which cancels all pending syncs. */
   let epoch = 0;
+  let corruptions = 0;
 
   const flush = (file: File, mark: number): Error | undefined => {
     const failure = syncFailure();
@@ -182,7 +185,11 @@ export function createDisk(scheduler: Scheduler, random: Random, options: DiskOp
       epoch++;
       return directory.wipe();
     },
-    corrupt: (corruption, among) => corruptFile(directory, corruption, random, among),
+    losses: () => epoch + corruptions,
+    corrupt(corruption, among) {
+      corruptions++;
+      return corruptFile(directory, corruption, random, among);
+    },
   };
 }
 

@@ -1,4 +1,5 @@
 import { beforeAll, describe, expect, test } from 'vitest';
+import type { SimDisk } from '../disk/disk.ts';
 import { openHost } from './host.ts';
 import { requireHost } from './link/addon.ts';
 import { buildCases, lacksLinux, runCase, startCase } from './testing/cases.ts';
@@ -50,6 +51,38 @@ describe.skipIf(lacksLinux('simulated Linux programs'))('a Linux program', { tim
     bed.restart('n1');
     await bed.runUntil(() => bed.exits.length === 2);
     expect(bed.printed().slice(2)).toEqual(['/dev/shm/a = 0', '/tmp/a: File exists']);
+  });
+
+  test.each([
+    ['append then read', true],
+    ['replace then map', true],
+    ['replace then rename read', true],
+    ['replace then write-head read', true],
+    ['create then list', true],
+    ['create then stat', true],
+    ['append then stat list append read-new', false],
+    ['replace then replace read list', false],
+    ['replace then write-head read-head', false],
+    ['replace then stat list-parent', false],
+    ['create then create stat', false],
+  ])('relies on a file outside its data folder if it does %j across a power loss: %s', async (steps, relies) => {
+    const bed = await runCase(['outside', ...steps.split(' ')]);
+    bed.powerCut('n1');
+    bed.restart('n1');
+    await bed.runUntil(() => bed.exits.length === 2);
+    expect(bed.sparedReads).toEqual(relies ? ['/tmp/d/f'] : []);
+  });
+
+  test.each([
+    ['a kill', () => {}, []],
+    ['a wipe', (disk: SimDisk) => disk.wipe(), ['/tmp/d/f']],
+    ['damage', (disk: SimDisk) => disk.corrupt({ kind: 'truncate', bytes: 1 }), ['/tmp/d/f']],
+  ])('that reads a file outside its data folder after %s has had these spared: %j', async (_, fault, spared) => {
+    const bed = await runCase(['outside', 'append', 'then', 'read']);
+    fault(bed.host('n1').disk);
+    bed.restart('n1');
+    await bed.runUntil(() => bed.exits.length === 2);
+    expect(bed.sparedReads).toEqual(spared);
   });
 
   test('ends at a signal', async () => {

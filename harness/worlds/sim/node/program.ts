@@ -1,6 +1,6 @@
 /** Unmodified Node.js programs for the simulator. */
 
-import { relative } from 'node:path';
+import { relative, resolve } from 'node:path';
 import type { Machine, Program } from '../programs/machine.ts';
 import { runScript, type Step } from '../programs/script.ts';
 import { imageOf } from './fs/image.ts';
@@ -35,7 +35,11 @@ export function scriptProgram(
     for (const text of substitutions) machine.substitute(text);
     return runScript(machine, steps);
   });
-  return { ...program, nameOnDisk: (path) => nameOnDisk(imageOf(settings), path) };
+  return {
+    ...program,
+    nameOnDisk: (path) => nameOnDisk(imageOf(settings), path),
+    pathOf: (name) => resolve(imageOf(settings).workingFolder, name),
+  };
 }
 
 const starter = (launch: Launch) => (machine: Machine) => outsideProcess(() => new SimulatedProcess(machine, launch));

@@ -55,7 +55,7 @@ export async function createProgramWorld(
   const clients = createClients(kernel, deployment.clients);
   const logs = createLogs(options, deployment, clients);
   const tasks = createTasks(options);
-  const caveats = createCaveats(recorder, clients);
+  const caveats = createCaveats(options, clients, logs);
   const parts = { ...options, clients, logs, tasks, caveats };
   const services = deployed.map(([id, program]) => createService(id, program, parts));
   // Decoding calls is slow and does not change the run, so it is left to the runs that are shown or that trap calls.

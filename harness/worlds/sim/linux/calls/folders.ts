@@ -31,6 +31,7 @@ export const folderCalls: Handlers = {
       file.position++;
       const inode = inodeAt(call, resolve(folder, name));
       if (inode === undefined) continue;
+      if (name !== '.' && name !== '..') call.system.machine.spared.sawName(inode.content);
       const header = encodeHeader({ inode: inode.number, next: file.position, size, type: typeOf(inode) >> 12 });
       records.push(Buffer.concat([header, Buffer.from(name)], size));
       room -= size;

@@ -51,7 +51,7 @@ export const mappingCalls: Handlers = {
 
 /** Maps an open file, and returns the address. A file of the host is mapped from a read-only descriptor. */
 export function mapFile(
-  { link }: System,
+  { link, machine }: System,
   inode: Inode,
   offset: number,
   { address, size, protection, flags }: Range,
@@ -64,6 +64,8 @@ export function mapFile(
       Buffer.from(`${data.file}\0`),
     ).values[0];
   }
+  // Reading from a mapping needs no system call.
+  machine.spared.read(inode.content, offset, size);
   inode.memory ??= new FileMemory(link, inode);
   return link.perform('map', [address, size, protection, flags, inode.memory.kernelDescriptor, offset]).values[0];
 }

@@ -61,9 +61,10 @@ function makeLink(call: Call, name: Name): Reply {
 
 /** Performs `readlink`. `buffer` is the position of the buffer argument, and the next argument is its size. */
 function readLink(call: Call, name: Name, buffer: number): Reply {
-  const { target } = existing(name);
+  const { target, content } = existing(name);
   const room = call.int(buffer + 1);
   if (target === undefined || room <= 0) throw new Errno('EINVAL');
+  call.system.machine.spared.sawName(content);
   const bytes = Buffer.from(target).subarray(0, room);
   return call.output(buffer, bytes, bytes.length);
 }

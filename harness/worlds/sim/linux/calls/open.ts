@@ -3,7 +3,7 @@ import { createFileContent } from '../../disk/file-content.ts';
 import { Errno, FileType, isFile, isFolder, permissionBits, typeOf } from '../abi.ts';
 import { resizeContent } from '../files/contents.ts';
 import { Inode } from '../files/inode.ts';
-import { existing } from '../files/lookup.ts';
+import { existing, noteFound } from '../files/lookup.ts';
 import { canWrite } from '../files/open-files.ts';
 import type { Place } from '../files/walk.ts';
 import { Open } from '../x86-64.ts';
@@ -31,6 +31,10 @@ function open(call: Call, place: Place<Inode>, flags: number, mode: number): num
   // Many file systems lack O_TMPFILE, so programs fall back to a named file.
   if (flags & Open.temporary) throw new Errno('EOPNOTSUPP');
   if (flags & Open.create && place.needsFolder) throw new Errno('EISDIR');
+  if (place.found !== undefined) {
+    if (flags & Open.create && !mustBeNew(flags)) system.machine.spared.renewedName(place.found.content);
+    else noteFound(call, place.found);
+  }
   if (mustBeNew(flags) || (flags & Open.create && place.found === undefined)) {
     return install(call, create(call, place, FileType.file | (mode & permissionBits)), flags);
   }
@@ -53,5 +57,6 @@ function open(call: Call, place: Place<Inode>, flags: number, mode: number): num
 }
 
 function install({ system: { files, link } }: Call, inode: Inode, flags: number): number {
+  if (canWrite({ flags })) inode.isAppendedTo = (flags & Open.append) !== 0;
   return link.perform('install', [files.open(inode, flags).handle, flags | Open.largeFile]).values[0];
 }

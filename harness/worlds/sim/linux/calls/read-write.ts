@@ -52,7 +52,9 @@ export function read({ files, machine }: System, [handle, offset, size, keepsPos
   const { device } = inode.original;
   if (isFolder(inode)) throw new Errno('EISDIR');
   let bytes: Uint8Array;
-  if (device === undefined) bytes = inode.read(offset === ownPosition ? file.position : offset, size);
+  const start = offset === ownPosition ? file.position : offset;
+  machine.spared.read(inode.content, start, size);
+  if (device === undefined) bytes = inode.read(start, size);
   else if (device === 'random') bytes = randomBytes(machine.random, size);
   else bytes = new Uint8Array(device === 'null' ? 0 : size);
   if (offset === ownPosition && !keepsPosition) file.position += bytes.length;

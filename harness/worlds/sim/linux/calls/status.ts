@@ -1,7 +1,7 @@
 /** Reads the attributes of files and file systems. */
 import { Errno, isFile, isFolder, roundUp, struct } from '../abi.ts';
 import type { Inode } from '../files/inode.ts';
-import { existing } from '../files/lookup.ts';
+import { existing, noteFound } from '../files/lookup.ts';
 import { encodeStat, pageSize } from '../x86-64.ts';
 import type { Call, Handlers, Reply } from './call.ts';
 
@@ -53,7 +53,9 @@ export const statusCalls: Handlers = {
 
 export const isExecutable = (entry: { readonly mode: number }): boolean => isFile(entry) && (entry.mode & 0o111) !== 0;
 
-function statusOf({ system: { tree } }: Call, inode: Inode): Parameters<typeof encodeStat>[0] {
+function statusOf(call: Call, inode: Inode): Parameters<typeof encodeStat>[0] {
+  noteFound(call, inode);
+  const { tree } = call.system;
   const { mode, uid, gid, accessed, modified, changed, original } = inode;
   return {
     device: tree.isData(inode.lastPath) ? 2 : 1,
@@ -85,7 +87,9 @@ function describeDisk(call: Call, { lastPath }: Inode): Reply {
   return call.output(1, encodeStatfs({ ...sizes, type: ext4, free, available: free, freeInodes: diskBlocks }));
 }
 
-function checkAccess({ system }: Call, inode: Inode, wanted: number): Reply {
+function checkAccess(call: Call, inode: Inode, wanted: number): Reply {
+  const { system } = call;
+  noteFound(call, inode);
   if (wanted & ~Access.all) throw new Errno('EINVAL');
   if (wanted & Access.write && (isFile(inode) || isFolder(inode))) system.tree.requireWritable(inode.lastPath);
   if (wanted & Access.execute && !isFolder(inode) && !isExecutable(inode)) throw new Errno('EACCES');

@@ -27,6 +27,7 @@ export function writeContent(system: System, inode: Inode, offset: number, bytes
       if (asErrno(error)?.number !== new Errno('ENOSPC').number || content.length() <= offset) throw error;
       written = content.length() - offset;
     }
+    machine.spared.wrote(content, offset, written);
     inode.memory?.write(offset, part.subarray(0, written));
     inode.touch(tree.now());
   };
@@ -51,6 +52,7 @@ export function resizeContent(system: System, inode: Inode, size: number, call: 
   const file = dataPathOf(system, inode);
   const resize = (): void => {
     if (size !== inode.size()) contentOf(inode).truncate(size);
+    machine.spared.wrote(inode.content, size);
     inode.memory?.resize(size);
     inode.touch(tree.now());
   };

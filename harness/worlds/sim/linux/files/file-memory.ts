@@ -55,6 +55,7 @@ export class FileMemory {
       const size = readSync(this.descriptor, piece, 0, Math.min(pieceSize, end - start), start);
       const known = content.read(start, start + size);
       if (piece.compare(known, 0, size, 0, size) === 0) continue;
+      this.inode.isChanged = true;
       for (let offset = 0; offset < size; offset += pageSize) {
         const page = piece.subarray(offset, Math.min(size, offset + pageSize));
         if (!page.equals(known.subarray(offset, offset + pageSize))) content.write(start + offset, page);

@@ -26,6 +26,10 @@ export class Inode {
   /** Exists from its first mapping until it is no longer open. */
   memory: FileMemory | undefined;
   opens = 0;
+  /** Whether the program has made it, written to it or given it a name. */
+  isChanged = false;
+  /** Whether it was last opened for writing with `O_APPEND`, as a log is. */
+  isAppendedTo = false;
 
   constructor(number: number, path: string, original: Entry) {
     this.number = number;
@@ -52,6 +56,7 @@ export class Inode {
   }
 
   touch(now: bigint): void {
+    this.isChanged = true;
     this.modified = now;
     this.changed = now;
   }

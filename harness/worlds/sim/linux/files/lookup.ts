@@ -1,5 +1,5 @@
 /** Finds files as one process sees them: the container's tree, with its own view of `/proc`. */
-import { Errno, isFolder } from '../abi.ts';
+import { Errno, isFile, isFolder } from '../abi.ts';
 import type { Caller } from '../calls/call.ts';
 import { Inode } from './inode.ts';
 import { procEntry, procNames } from './proc.ts';
@@ -18,6 +18,11 @@ export function lookUp(caller: Caller, folder: Inode, given: string, followsLast
     return inode;
   };
   return walk(find, start, given, followsLast);
+}
+
+/** Call it when a program learns that a file exists. That is all that an empty file has to tell. */
+export function noteFound({ system }: Caller, inode: Inode): void {
+  if (isFile(inode) && inode.size() === 0) system.machine.spared.sawName(inode.content);
 }
 
 export function existing({ found }: Place<Inode>): Inode {

@@ -14,7 +14,7 @@ import { passCrashPoint } from '../../node/fs/stopped-call.ts';
 import { diskDefaults } from '../../options.ts';
 import type { FileCall, Machine } from '../../programs/machine.ts';
 import { createScheduler } from '../../scheduler.ts';
-import { Errno, isFolder } from '../abi.ts';
+import { Errno, FileType, isFolder, typeOf } from '../abi.ts';
 import { type Entry, readEntry } from '../image/layer.ts';
 import { Mounted } from '../image/mounted.ts';
 import { systemMounts } from '../image/system-files.ts';
@@ -34,6 +34,7 @@ export class Tree {
   /** The inodes of the layers. Undefined hides an entry that has been removed, or moved to a disk. */
   private readonly originals = new Map<string, Inode | undefined>();
   private lastNumber = 1;
+  private lossesAtStart = 0;
 
   constructor(machine: Machine, { mounts, dataFolder, workingFolder, hostname }: LinuxOptions, cpus: number) {
     this.machine = machine;
@@ -52,6 +53,8 @@ export class Tree {
   attach(machine: Machine): void {
     this.machine = machine;
     for (const path of this.otherDisk.list()) if (isWithin(path, '/dev')) this.otherDisk.remove(path);
+    if (machine.disk.losses() > this.lossesAtStart && this.dataFolder !== undefined) this.spareOtherFiles();
+    this.lossesAtStart = machine.disk.losses();
   }
 
   /** The wall clock, in nanoseconds since 1970. */
@@ -163,6 +166,17 @@ export class Tree {
     after();
   }
 
+  private spareOtherFiles(): void {
+    const paths = this.otherDisk.list();
+    const parents = new Set(paths.map((path) => dirname(path)));
+    for (const path of paths) {
+      const inode = this.stored.get(this.otherDisk.find(path) as FileContent);
+      if (inode?.content === undefined || !inode.isChanged || typeOf(inode) === FileType.socket) continue;
+      // Whoever rotates logs lists them. A folder with files matters only through those.
+      this.machine.spared.spare(inode.content, path, !inode.isAppendedTo && !parents.has(path));
+    }
+  }
+
   private changeNames(call: FileCall, change: (disk: SimDisk) => void): void {
     this.requireWritable(call.file);
     this.change(call, () => change(this.diskOf(call.file)));
@@ -174,6 +188,7 @@ export class Tree {
     if (this.isData(from) !== this.isData(to)) throw new Errno('EXDEV');
     this.requireWritable(from);
     this.storeAll(from);
+    (this.find(from) as Inode).isChanged = true;
   }
 
   private isMountedReadOnly(path: string): boolean {

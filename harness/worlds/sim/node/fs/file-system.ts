@@ -134,6 +134,7 @@ export class FileSystem {
     if (kind === 'directory') fail('EISDIR');
     if (kind === 'device') return this.#readDevice(file.path, length);
     const start = position ?? file.position;
+    this.owner.machine.spared.read(stored, start, length);
     if (stored === undefined) file.original ??= this.tree.image.read(file.path);
     const bytes = stored?.read(start, start + length) ?? (file.original as Uint8Array).subarray(start, start + length);
     if (position === undefined) file.position += bytes.length;
@@ -153,6 +154,7 @@ export class FileSystem {
     const name = this.storedName(file);
     if (name === undefined) stored.write(offset, bytes);
     else this.#writeToDisk(name, offset, bytes);
+    this.owner.machine.spared.wrote(stored, offset, bytes.length);
     if (position === undefined) file.position = offset + bytes.length;
     this.change(file.entry, { mtimeMs: globalThis.Date.now() });
   }
@@ -165,6 +167,7 @@ export class FileSystem {
       this.#perform({ call: 'truncate', operation: 'truncate', file: name }, () =>
         this.owner.machine.disk.truncate(name, length),
       );
+    this.owner.machine.spared.wrote(file.entry.stored, length);
     this.change(file.entry, { mtimeMs: globalThis.Date.now() });
   }
 

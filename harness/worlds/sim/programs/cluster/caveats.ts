@@ -1,18 +1,24 @@
 /** Records what limits the proof of a simulated run. */
 import { caveatNote } from '#harness/core/faults/caveats';
-import type { Recorder } from '#harness/core/history/history';
 import type { NodeEvent, NodeId } from '#harness/core/model/types';
+import type { WorldOptions } from '#harness/core/model/world';
+import { maxNamedFiles, mayHoldDataOf, outsideCaveat } from '#harness/worlds/common/outside-files';
 import type { Clients } from './clients.ts';
+import type { Logs } from './logs.ts';
 
 export interface Caveats {
   changed(node: NodeId, kind: NodeEvent['kind']): void;
+  /** The node has read a file that a fault of its disk had spared. */
+  readSpared(node: NodeId, path: string): void;
   /** Call it when the simulation stops. Only then is it known that a node has not merely been slow to create its files. */
   record(): void;
 }
 
-export function createCaveats(recorder: Recorder, clients: Clients): Caveats {
+export function createCaveats(options: WorldOptions, clients: Clients, { mask }: Logs): Caveats {
+  const { recorder } = options;
   const { hosts } = clients.host.kernel.internet;
   const recorded = new Set<string>();
+  const ofFiles = new Set<string>();
   let firstWithoutPower: NodeId | undefined;
   let hadData = false;
   const lookForData = (): void => {
@@ -27,6 +33,12 @@ export function createCaveats(recorder: Recorder, clients: Clients): Caveats {
     changed(node, kind) {
       if (kind === 'power-cut') firstWithoutPower ??= node;
       lookForData();
+    },
+    readSpared(node, path) {
+      if (ofFiles.size >= maxNamedFiles || !mayHoldDataOf(node, options)(path)) return;
+      const caveat = outsideCaveat(mask(path));
+      ofFiles.add(caveat);
+      note(node, caveat);
     },
     record() {
       lookForData();

@@ -26,3 +26,13 @@ export function pathInData({ host, setting }: Service, name: string): string | u
   const prefix = `${host.program.nameOnDisk?.(folder) ?? folder}/`;
   return `${name}/`.startsWith(prefix) ? name.slice(prefix.length) : undefined;
 }
+
+/** Call it after damage. A Node.js program has its other files on the same disk, but only those in the data folder are damaged. */
+export function spareOtherFiles(service: Service): void {
+  const { disk, spared, program } = service.host;
+  for (const name of disk.list()) {
+    const content = disk.find(name);
+    if (content !== undefined && pathInData(service, name) === undefined)
+      spared.spare(content, program.pathOf?.(name) ?? name, false);
+  }
+}

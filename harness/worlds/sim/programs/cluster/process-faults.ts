@@ -10,7 +10,7 @@ import { combineEvidence, type Injector } from '../../injector.ts';
 import { processFaults, release } from '../../process-faults.ts';
 import type { ProgramHost } from '../host.ts';
 import type { Clients } from './clients.ts';
-import { filesToDamage } from './data-files.ts';
+import { filesToDamage, spareOtherFiles } from './data-files.ts';
 import type { Service } from './service.ts';
 
 const responseTimeout = seconds(30);
@@ -43,7 +43,9 @@ export function programFaults(parts: Parts): FaultTable & Pick<Cluster, 'restart
     power,
     restart,
     'disk-rot': rot,
-  } = processFaults(injector, runsWith('dataFolderPaths', parts.header) ? filesOf : undefined);
+  } = processFaults(injector, runsWith('dataFolderPaths', parts.header) ? filesOf : undefined, ({ id }) =>
+    spareOtherFiles(parts.serviceOf(id)),
+  );
 
   const awaitingRecovery =
     <Fault extends OnNodes>(inject: (fault: Fault) => Promise<ActiveFault>) =>

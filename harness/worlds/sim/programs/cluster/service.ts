@@ -93,6 +93,7 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
         logs.write(id, line);
       },
       substituted: (text) => noteOnce(substitutionNote, text),
+      readSpared: (path) => caveats.readSpared(id, path),
       lacked(what) {
         noteOnce(unsimulatedNote, what);
         noteOnce(substitutionNote, `${what} was not available`);

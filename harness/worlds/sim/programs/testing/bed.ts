@@ -43,6 +43,7 @@ export function createBed(options: Partial<KernelOptions> = {}) {
   const exits: Exit[] = [];
   const substitutions = new Set<string>();
   const gaps = new Set<string>();
+  const sparedReads: string[] = [];
   const nowMs = (): number => scheduler.now / 1e6;
   const host = (id: NodeId): ProgramHost => {
     const found = internet.hosts.find((each) => each.id === id);
@@ -68,6 +69,7 @@ export function createBed(options: Partial<KernelOptions> = {}) {
     exits: exits as readonly Exit[],
     substitutions: substitutions as ReadonlySet<string>,
     gaps: gaps as ReadonlySet<string>,
+    sparedReads: sparedReads as readonly string[],
     nowMs,
     /** For its `disk`, `clock` and `address`. */
     host,
@@ -80,6 +82,7 @@ export function createBed(options: Partial<KernelOptions> = {}) {
         },
         substituted: (text: string) => void substitutions.add(text),
         lacked: (what: string) => void gaps.add(what),
+        readSpared: (path: string) => void sparedReads.push(path),
         exited(status: number | string, error: unknown) {
           exits.push({ atMs: nowMs(), node: id, status, ...(error === undefined ? {} : { error }) });
         },

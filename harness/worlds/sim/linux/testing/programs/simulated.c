@@ -107,3 +107,30 @@ CASE(durability) {
   }
   pause();
 }
+
+static int is_step(const char *step, const char *name) {
+  return strcmp(step, name) == 0;
+}
+
+// Uses the file /tmp/d/f in the ways that its arguments name. Those after `then` are for the second start.
+CASE(outside) {
+  const char *path = "/tmp/d/f";
+  char **step = arguments;
+  if (mkdir("/tmp/d", 0777) < 0) {
+    while (!is_step(*step++, "then")) continue;
+  }
+  for (; *step != NULL && !is_step(*step, "then"); step++) {
+    if (is_step(*step, "create")) open(path, O_CREAT | O_RDWR, 0666);
+    if (is_step(*step, "replace")) put_file(path, "12345678");
+    if (is_step(*step, "append")) dprintf(open(path, O_CREAT | O_WRONLY | O_APPEND, 0666), "12345678");
+    if (is_step(*step, "write-head")) dprintf(open(path, O_WRONLY), "1234");
+    if (is_step(*step, "read-head")) SHOW(read(open(path, O_RDONLY), buffer, 4));
+    if (is_step(*step, "read-new")) SHOW(pread(open(path, O_RDONLY), buffer, 8, 8));
+    if (is_step(*step, "read")) show_file(path);
+    if (is_step(*step, "map")) mmap(NULL, 8, PROT_READ, MAP_PRIVATE, open(path, O_RDONLY), 0);
+    if (is_step(*step, "rename") && rename(path, "/tmp/d/g") == 0) path = "/tmp/d/g";
+    if (is_step(*step, "list")) syscall(SYS_getdents64, open("/tmp/d", O_RDONLY), buffer, sizeof buffer);
+    if (is_step(*step, "list-parent")) syscall(SYS_getdents64, open("/tmp", O_RDONLY), buffer, sizeof buffer);
+    if (is_step(*step, "stat")) stat(path, &(struct stat){0});
+  }
+}

@@ -1,5 +1,5 @@
 // A key-value store over HTTP on [::]:8080, with a file for each key. `/key/value` writes, and `/key` reads.
-// Its arguments are any of `syncs`, `watches`, `strays` and `forks`.
+// Its arguments are any of `syncs`, `watches`, `strays`, `locks` and `forks`.
 #include "cases.h"
 #include <stdbool.h>
 #include <sys/inotify.h>
@@ -51,6 +51,7 @@ static void *serve(void *descriptor) {
 CASE(store) {
   if (has("watches")) inotify_init1(0);
   if (has("forks") && fork() == 0) pause();
+  if (has("locks")) sync_and_close(creat("/data/LOCK", 0666));
   int listener = socket(AF_INET6, SOCK_STREAM, 0);
   struct sockaddr_in6 address = {.sin6_family = AF_INET6, .sin6_port = htons(8080)};
   if (chdir(has("strays") ? "/tmp" : "/data") < 0 || bind(listener, &address, sizeof address) < 0 ||
