@@ -4,7 +4,7 @@
  */
 import type { HistoryHeader } from './types.ts';
 
-export const currentRevision = 4;
+export const currentRevision = 5;
 
 const firstRevisionWith = {
   /** The steps of a contract's scenario vary with the seed. */
@@ -51,6 +51,8 @@ const firstRevisionWith = {
   provenRefusals: 4,
   /** The notes of a key-value store's scenarios do not speak of an index. */
   keyValueWords: 4,
+  /** A simulated node that needs too much memory or disk ends the run. */
+  nodeLimits: 5,
 };
 
 export const runsWith = (change: keyof typeof firstRevisionWith, { revision = 0 }: HistoryHeader): boolean =>

@@ -1,5 +1,6 @@
 /** The CPU and memory that an engine has, and the limits that a container gets on it. */
 import type { SystemContainer } from '#harness/core/model/stack/container';
+import { memoryLimitOf } from '../../common/container-memory.ts';
 import type { Engine } from './engine.ts';
 
 export interface EngineResources {
@@ -20,7 +21,7 @@ export interface ResourceLimits {
 }
 
 /** Enough for every built-in target, and small enough for a laptop. */
-const defaults = { memory: 512 * 2 ** 20, cpus: 1, pids: 512 };
+const defaults = { cpus: 1, pids: 512 };
 
 interface EngineInfo {
   readonly MemTotal: number;
@@ -47,7 +48,7 @@ export function limitsOf(
 ): ResourceLimits {
   // "No limit" is the whole machine: a fault can lower a limit and restore it, but the engine cannot remove one again.
   const fallback = setting.dockerDefaults === true ? { ...engine, pids: 0 } : defaults;
-  const { memory = fallback.memory, cpus = fallback.cpus, pids = fallback.pids } = setting;
+  const { cpus = fallback.cpus, pids = fallback.pids } = setting;
   const NanoCpus = engine.canLimitCpu ? Math.round(Math.min(cpus, engine.cpus) * 1e9) : 0;
-  return { Memory: memory, NanoCpus, PidsLimit: pids };
+  return { Memory: memoryLimitOf(setting) ?? engine.memory, NanoCpus, PidsLimit: pids };
 }

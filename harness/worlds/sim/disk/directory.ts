@@ -81,6 +81,11 @@ export function createDirectory() {
     },
     list: (): string[] => [...cached.keys()].sort(),
     files: (): ReadonlySet<File> => new Set(cached.values()),
+    /** Also those that a power loss could bring back. */
+    contents: (): FileContent[] =>
+      [...cached.values(), ...durable.values(), ...pending.flatMap((entry) => ('file' in entry ? entry.file : []))].map(
+        ({ content }) => content,
+      ),
     mark: (): number => origin + pending.length,
     settle,
     /** Keeps a random prefix of the pending changes, and returns the number rolled back. */

@@ -33,6 +33,8 @@ export interface SimDisk extends Disk {
   syncNow(file?: string): Error | undefined;
   /** The file's contents, which keep their identity across renames and restarts. Writing to them bypasses faults. */
   find(file: string): FileContent | undefined;
+  /** All files that take memory, including removed ones that a power loss could bring back. Some are listed twice. */
+  contents(): readonly FileContent[];
   /** With `isFolder`, all names that begin with `from/` move too, in one step. */
   rename(from: string, to: string, isFolder?: boolean): void;
   /** Gives a file a further name: a hard link. */
@@ -161,6 +163,7 @@ export function createDisk(scheduler: Scheduler, random: Random, options: DiskOp
       return flush(file, file.content.mark());
     },
     find: (name) => directory.find(name)?.content,
+    contents: directory.contents,
     powerCut() {
       epoch++;
       const total = { sectors: 0, survived: 0, torn: 0, vanished: 0, undone: directory.powerCut(random) };

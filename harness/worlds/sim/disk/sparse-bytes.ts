@@ -1,10 +1,12 @@
 /** The bytes of a file, in chunks. Unwritten bytes read as zeros and take no memory, so a database can preallocate gigabytes. */
 
-const chunkSize = 256 * 1024;
+export const chunkSize = 256 * 1024;
 const smallestChunk = 1024;
 
 export class SparseBytes {
   length = 0;
+  /** The size of all chunks. */
+  footprint = 0;
   /** Has holes. A chunk grows by doubling, and all bytes past `length` are 0. */
   private chunks: Uint8Array[] = [];
 
@@ -35,7 +37,7 @@ export class SparseBytes {
   resize(length: number): void {
     if (length < this.length) {
       const last = Math.floor(length / chunkSize);
-      this.chunks.length = Math.min(this.chunks.length, last + 1);
+      this.footprint -= this.chunks.splice(last + 1).reduce((sum, chunk) => sum + chunk.length, 0);
       this.chunks[last]?.fill(0, length % chunkSize);
     }
     this.length = length;
@@ -46,6 +48,7 @@ export class SparseBytes {
     const copy = new SparseBytes();
     copy.chunks = this.chunks.map((chunk) => chunk.slice());
     copy.length = this.length;
+    copy.footprint = this.footprint;
     copy.resize(length);
     return copy;
   }
@@ -63,6 +66,7 @@ export class SparseBytes {
     const grown = new Uint8Array(Math.min(chunkSize, Math.max(size, 2 * (chunk?.length ?? 0), smallestChunk)));
     if (chunk !== undefined) grown.set(chunk);
     this.chunks[index] = grown;
+    this.footprint += grown.length - (chunk?.length ?? 0);
     return grown;
   }
 }

@@ -25,6 +25,7 @@ import { Link } from './link/link.ts';
 import type { Notice } from './link/protocol.ts';
 import { ipNumber } from './network/addresses.ts';
 import { Sockets } from './network/sockets.ts';
+import { residentMemory } from './resident-memory.ts';
 import type { Process, System } from './system.ts';
 import { callNames } from './x86-64.ts';
 
@@ -59,7 +60,11 @@ export class Container implements RunningProgram {
 
   constructor(parts: Pick<System, 'machine' | 'options' | 'tree' | 'cpus'>, tools: KernelTools) {
     const { machine, options } = parts;
-    const link = new Link(tools, (notice) => this.take(notice));
+    const link = new Link(
+      tools,
+      (notice) => this.take(notice),
+      () => this.measure(),
+    );
     const locks = new Locks();
     const files = new OpenFiles(locks);
     const post: System['post'] = (type, values, bytes) => {
@@ -163,6 +168,15 @@ export class Container implements RunningProgram {
       else if (typeof reply === 'number') link.add('return', [reply]);
       else link.add('return', [reply.result, reply.address], reply.bytes);
     }
+  }
+
+  /** Filling memory takes real time, so little can be added between two calls. */
+  private measure(): void {
+    const { machine, link, files } = this.system;
+    const { sizes, hasOutgrownContainer } = machine.limits;
+    const nextLimit = hasOutgrownContainer ? sizes.memory : Math.min(sizes.memory, sizes.containerMemory);
+    const mapped = files.inodes().reduce((sum, { memory }) => sum + (memory?.footprint() ?? 0), 0);
+    machine.limits.measured(residentMemory(link.pids(), nextLimit), mapped);
   }
 
   private sleepUntil(deadline: number): void {

@@ -21,6 +21,7 @@ export type ProgramSettings = SecretSources &
     | 'stopSignal'
     | 'stopTimeout'
     | 'dataFolder'
+    | 'memory'
     | 'dockerDefaults'
   >;
 

@@ -8,6 +8,7 @@ import { clockDefaults, diskDefaults, networkDefaults, type SimOptions } from '.
 import { createScheduler, type Scheduler } from '../scheduler.ts';
 import { type HostObserver, ProgramHost } from './host.ts';
 import { createJournal, type Journal, type SimEvent } from './journal.ts';
+import { type LimitSizes, noLimits } from './limits.ts';
 import { ProgramLoop } from './loop.ts';
 import type { Program } from './machine.ts';
 import { Internet } from './network/internet.ts';
@@ -26,6 +27,8 @@ export interface HostSettings {
   readonly aliases?: readonly string[] | undefined;
   /** Gives the host a clock without offset or drift. */
   readonly hasExactClock?: boolean;
+  /** Default: none. */
+  readonly limits?: LimitSizes | undefined;
 }
 
 export interface Kernel {
@@ -60,7 +63,7 @@ export function createKernel(options: KernelOptions, maxHosts: number): Kernel {
     random,
     lineListeners: new Set(),
     fork,
-    addHost({ id, program, observer, aliases = [], hasExactClock = false }) {
+    addHost({ id, program, observer, aliases = [], hasExactClock = false, limits = noLimits }) {
       const clockOptions = hasExactClock ? { offset: 0, driftPpm: 0 } : { ...clockDefaults, ...options.clock };
       const host = new ProgramHost({
         id,
@@ -68,6 +71,7 @@ export function createKernel(options: KernelOptions, maxHosts: number): Kernel {
         program,
         kernel,
         observer,
+        limits,
         clock: createClock(scheduler, random.split(`clock:${id}`), clockOptions),
         disk: createDisk(scheduler, random.split(`disk:${id}`), {
           ...diskDefaults,

@@ -4,6 +4,7 @@ import { syncContents } from '../files/contents.ts';
 import { FileMemory } from '../files/file-memory.ts';
 import type { Inode } from '../files/inode.ts';
 import { canRead, canWrite } from '../files/open-files.ts';
+import { otherFilesOf } from '../files/room.ts';
 import type { System } from '../system.ts';
 import { pageSize } from '../x86-64.ts';
 import type { Handlers } from './call.ts';
@@ -51,11 +52,12 @@ export const mappingCalls: Handlers = {
 
 /** Maps an open file, and returns the address. A file of the host is mapped from a read-only descriptor. */
 export function mapFile(
-  { link, machine }: System,
+  system: System,
   inode: Inode,
   offset: number,
   { address, size, protection, flags }: Range,
 ): number {
+  const { link, machine } = system;
   const { data } = inode.original;
   if (inode.content === undefined && data !== undefined && 'file' in data) {
     return link.perform(
@@ -66,7 +68,7 @@ export function mapFile(
   }
   // Reading from a mapping needs no system call.
   machine.spared.read(inode.content, offset, size);
-  inode.memory ??= new FileMemory(link, inode);
+  inode.memory ??= new FileMemory(link, inode, (bytes) => machine.limits.hasRoom(bytes, otherFilesOf(system)));
   return link.perform('map', [address, size, protection, flags, inode.memory.kernelDescriptor, offset]).values[0];
 }
 

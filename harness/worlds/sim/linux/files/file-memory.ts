@@ -2,7 +2,7 @@
  * A real copy of a simulated file, for the program to map. It is in memory and has no name, so nothing is left behind.
  * Writes through a mapping make no system call, so they are found by comparison whenever they matter.
  */
-import { closeSync, ftruncateSync, openSync, readSync, writeSync } from 'node:fs';
+import { closeSync, fstatSync, ftruncateSync, openSync, readSync, writeSync } from 'node:fs';
 import { Seek } from '../abi.ts';
 import type { Link } from '../link/link.ts';
 import { pageSize } from '../x86-64.ts';
@@ -17,9 +17,11 @@ export class FileMemory {
   private readonly descriptor: number;
   private readonly link: Link;
   private readonly inode: Inode;
+  private readonly hasRoom: (bytes: number) => boolean;
   private mayBeWritten = false;
 
-  constructor(link: Link, inode: Inode) {
+  constructor(link: Link, inode: Inode, hasRoom: (bytes: number) => boolean) {
+    this.hasRoom = hasRoom;
     this.link = link;
     this.inode = inode;
     this.kernelDescriptor = link.perform('create-memory').values[0];
@@ -27,6 +29,11 @@ export class FileMemory {
     for (const [offset, bytes] of inode.content?.extents() ?? [[0, inode.read(0, inode.size())] as const])
       this.write(offset, bytes);
     this.resize(inode.size());
+  }
+
+  /** The real memory that it takes. */
+  footprint(): number {
+    return 512 * fstatSync(this.descriptor).blocks;
   }
 
   allowWrites(): void {
@@ -55,6 +62,7 @@ export class FileMemory {
       const size = readSync(this.descriptor, piece, 0, Math.min(pieceSize, end - start), start);
       const known = content.read(start, start + size);
       if (piece.compare(known, 0, size, 0, size) === 0) continue;
+      if (!this.hasRoom(size)) return;
       this.inode.isChanged = true;
       for (let offset = 0; offset < size; offset += pageSize) {
         const page = piece.subarray(offset, Math.min(size, offset + pageSize));

@@ -41,6 +41,10 @@ export class OpenFiles {
     return file;
   }
 
+  inodes(): Inode[] {
+    return [...new Set([...this.byHandle.values()].map(({ inode }) => inode))];
+  }
+
   release(file: OpenFile): void {
     if (--file.references === 0) this.close(file);
   }

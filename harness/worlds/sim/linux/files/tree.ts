@@ -78,6 +78,10 @@ export class Tree {
     return this.isData(path) ? this.machine.disk : this.otherDisk;
   }
 
+  otherContents(): readonly FileContent[] {
+    return this.otherDisk.contents();
+  }
+
   find(path: string): Inode | undefined {
     const content = this.diskOf(path).find(path);
     const inode = content === undefined ? this.findOriginal(path) : this.stored.get(content);
@@ -149,6 +153,7 @@ export class Tree {
     if (inode.content !== undefined) return;
     const path = inode.lastPath;
     const disk = this.diskOf(path);
+    this.machine.limits.requireRoom(inode.size(), () => this.otherContents());
     disk.write(path, 0, readEntry(inode.original));
     disk.settle(path);
     inode.content = disk.find(path) as FileContent;

@@ -5,10 +5,14 @@
 // The descriptor under which the kernel inherits the mailbox.
 #define MAILBOX_DESCRIPTOR 0
 
+#define MAX_FORKS 1024
+
 enum { KERNELS_TURN, SIMULATORS_TURN };
 
 typedef struct {
   uint32_t turn; // a futex
+  // The IDs of the real processes besides the first, with 0 for a free place. The simulator measures their memory.
+  int32_t forks[MAX_FORKS];
   uint64_t command_size, notice_size;
   uint8_t commands[256 << 20];
   uint8_t notices[8 << 20];

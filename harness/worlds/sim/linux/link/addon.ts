@@ -13,9 +13,14 @@ export type Handle = { readonly brand: unique symbol };
 export interface Addon {
   /** The path ends in NUL. */
   launch(path: Buffer): Handle;
-  /** Sends the commands, if any, and waits for notices. Returns their size, or -1 if the kernel is gone. */
+  /**
+   * Sends the commands, if any, and waits for notices. Returns their size, or -1 if the kernel is gone. About every 25 ms of real time
+   * it returns -2 instead, even while the kernel runs. Call it again then, without commands.
+   */
   exchange(kernel: Handle, commands: Buffer, size: number, notices: Buffer): number;
   pidOf(kernel: Handle): number;
+  /** Fills the buffer with the IDs of the real processes that the first one has forked, of 4 bytes each. Returns their number. */
+  forksOf(kernel: Handle, pids: Buffer): number;
   /** Removes the real processes that have exited. */
   reap(kernel: Handle): void;
   stop(kernel: Handle): void;

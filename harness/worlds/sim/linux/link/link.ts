@@ -7,26 +7,34 @@ import { type CommandType, commandTypes, haltReasons, type Notice, noticeTypes, 
 
 const headerSize = 56;
 const valueCount = 6;
+const tick = -2;
 const noBytes = Buffer.alloc(0);
 const commandCodes = new Map(commandTypes.map((type, code) => [type, code]));
 
 /** Shared by all kernels, since one runs at a time. Its size is that in `mailbox.h`. */
 const notices = Buffer.allocUnsafeSlow(8 * 2 ** 20);
+const forks = Buffer.alloc(4096);
 const noticeView = new DataView(notices.buffer);
 
 export class Link {
   readonly addon: Addon;
   private readonly kernel: Handle;
   private readonly onNotice: (notice: Notice) => void;
+  private readonly onTick: () => void;
   private commands = Buffer.alloc(2 ** 16);
   private view = new DataView(this.commands.buffer);
   private size = 0;
 
-  /** Starts a kernel. `onNotice` gets the notices that need no answer. */
-  constructor({ addon, kernelPath }: KernelTools, onNotice: (notice: Notice) => void) {
+  /**
+   * Starts a kernel. `onNotice` gets the notices that need no answer.
+   *
+   * @param onTick is called at intervals of real time, so it must not affect the simulation
+   */
+  constructor({ addon, kernelPath }: KernelTools, onNotice: (notice: Notice) => void, onTick = (): void => {}) {
     this.addon = addon;
     this.kernel = addon.launch(Buffer.from(`${kernelPath}\0`));
     this.onNotice = onNotice;
+    this.onTick = onTick;
   }
 
   /** Adds a command to the next exchange. */
@@ -54,8 +62,9 @@ export class Link {
    * @throws Halt if the kernel cannot go on
    */
   exchange(): Notice {
-    const end = this.addon.exchange(this.kernel, this.commands, this.size, notices);
+    let end = this.addon.exchange(this.kernel, this.commands, this.size, notices);
     this.size = 0;
+    for (; end === tick; end = this.addon.exchange(this.kernel, this.commands, 0, notices)) this.onTick();
     if (end < 0) throw new Halt('killed');
     for (let offset = 0; ; ) {
       const notice = noticeAt(offset);
@@ -83,6 +92,12 @@ export class Link {
   /** The path by which the simulator opens one of the kernel's real descriptors. */
   pathOf(descriptor: number): string {
     return `/proc/${this.addon.pidOf(this.kernel)}/fd/${descriptor}`;
+  }
+
+  /** The IDs of the kernel's real processes. */
+  pids(): number[] {
+    const length = this.addon.forksOf(this.kernel, forks);
+    return [this.addon.pidOf(this.kernel), ...Array.from({ length }, (_, index) => forks.readInt32LE(4 * index))];
   }
 
   reap(): void {

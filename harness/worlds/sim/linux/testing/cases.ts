@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { onTestFinished } from 'vitest';
 import { errorMessage } from '#harness/core/util/errors';
 import { type Build, compiled, findCompiler } from '../../native/compile.ts';
+import type { HostSettings } from '../../programs/kernel.ts';
 import { type Bed, createBed } from '../../programs/testing/bed.ts';
 import { hostLayer } from '../image/host-layer.ts';
 import { emptyRoot } from '../image/system-files.ts';
@@ -33,7 +34,11 @@ export function lacksLinux(what: string): boolean {
 }
 
 /** Starts a case on the machine `n1`, in `/data`. */
-export async function startCase(words: readonly string[], options: Partial<LinuxOptions> = {}, seed = 1): Promise<Bed> {
+export async function startCase(
+  words: readonly string[],
+  { limits, ...options }: Partial<LinuxOptions> & Pick<HostSettings, 'limits'> = {},
+  seed = 1,
+): Promise<Bed> {
   const program = await linuxProgram({
     command: ['/app/cases', ...words],
     environment: {},
@@ -48,7 +53,7 @@ export async function startCase(words: readonly string[], options: Partial<Linux
       ...(options.mounts ?? []),
     ],
   });
-  const bed = createBed({ seed });
+  const bed = createBed({ seed, limits });
   onTestFinished(bed.close);
   bed.add('n1', program);
   return bed;

@@ -1,8 +1,10 @@
 /** Records what limits the proof of a simulated run. */
 import { caveatNote } from '#harness/core/faults/caveats';
+import { serviceOf } from '#harness/core/faults/topology';
 import type { NodeEvent, NodeId } from '#harness/core/model/types';
 import type { WorldOptions } from '#harness/core/model/world';
 import { maxNamedFiles, mayHoldDataOf, outsideCaveat } from '#harness/worlds/common/outside-files';
+import { sizeText } from '../limits.ts';
 import type { Clients } from './clients.ts';
 import type { Logs } from './logs.ts';
 
@@ -41,6 +43,12 @@ export function createCaveats(options: WorldOptions, clients: Clients, { mask }:
       note(node, caveat);
     },
     record() {
+      // Memory is measured at moments of real time, which must not show in the history.
+      for (const { id, limits } of hosts) {
+        const size = sizeText(limits.sizes.containerMemory);
+        if (limits.hasOutgrownContainer)
+          note(id, `${serviceOf(id)} used more than ${size} of memory, at which its container would be killed`);
+      }
       lookForData();
       if (recorder.header.linux !== undefined && firstWithoutPower !== undefined && !hadData)
         note(firstWithoutPower, 'no node had a file in its `dataFolder`, and other files survive a power loss');

@@ -1,9 +1,11 @@
 /** A program in place of a container: its restart policy, its readiness, and what the history records of its life. */
 import { constants } from 'node:os';
 import { unsimulatedNote } from '#harness/core/faults/malfunction';
+import { runsWith } from '#harness/core/model/revision';
 import { type NodeId, substitutionNote } from '#harness/core/model/types';
 import type { WorldOptions } from '#harness/core/model/world';
 import { errorMessage } from '#harness/core/util/errors';
+import { memoryLimitOf } from '#harness/worlds/common/container-memory';
 import { helperExitError, mayFinish } from '#harness/worlds/common/helpers';
 import { lastOutputOf, recentLineCount } from '#harness/worlds/common/last-output';
 import { createRestartPolicy, policyOf } from '#harness/worlds/common/restart-policy';
@@ -11,6 +13,7 @@ import type { StartingNode } from '#harness/worlds/common/start-up/model';
 import type { Tasks } from '#harness/worlds/common/tasks';
 import type { DeployedProgram, ProgramSettings } from '../deployment.ts';
 import type { ProgramHost } from '../host.ts';
+import { limitsFor } from '../limits.ts';
 import type { Caveats } from './caveats.ts';
 import type { Clients } from './clients.ts';
 import type { Logs } from './logs.ts';
@@ -85,6 +88,7 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
     id,
     program,
     aliases: [...(settings.aliases ?? []), ...(settings.hostname === undefined ? [] : [settings.hostname])],
+    limits: runsWith('nodeLimits', recorder.header) ? limitsFor(memoryLimitOf(settings)) : undefined,
     observer: {
       exited,
       printed(_, line) {

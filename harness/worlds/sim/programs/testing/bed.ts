@@ -13,7 +13,7 @@ import type { NodeId } from '#harness/core/model/types';
 import { assert } from '#harness/core/util/errors';
 import { eventCode } from '../../fingerprint.ts';
 import type { ProgramHost } from '../host.ts';
-import { createKernel, type KernelOptions } from '../kernel.ts';
+import { createKernel, type HostSettings, type KernelOptions } from '../kernel.ts';
 import type { Machine, Program } from '../machine.ts';
 import type { OutputStream } from '../output.ts';
 
@@ -36,7 +36,7 @@ export type Bed = ReturnType<typeof createBed>;
 
 const maxHosts = 16;
 
-export function createBed(options: Partial<KernelOptions> = {}) {
+export function createBed({ limits, ...options }: Partial<KernelOptions> & Pick<HostSettings, 'limits'> = {}) {
   const kernel = createKernel({ seed: 1, ...options }, maxHosts);
   const { scheduler, internet, loop } = kernel;
   const lines: PrintedLine[] = [];
@@ -87,7 +87,7 @@ export function createBed(options: Partial<KernelOptions> = {}) {
           exits.push({ atMs: nowMs(), node: id, status, ...(error === undefined ? {} : { error }) });
         },
       };
-      kernel.addHost({ id, program, aliases, observer }).restart();
+      kernel.addHost({ id, program, aliases, observer, limits }).restart();
     },
     run: (ms: number): Promise<void> => runAtMost(ms, () => false),
     /** Rejects, and quotes the output, if the condition does not hold in time. */

@@ -78,7 +78,8 @@ static napi_value exchange(napi_env env, napi_callback_info info) {
     mailbox->command_size = size;
     pass_turn(kernel);
   }
-  if (!await_turn(kernel)) return to_number(env, -1);
+  Awaited awaited = await_turn(kernel);
+  if (awaited != TURN_CAME) return to_number(env, awaited);
   Bytes notices = bytes_at(arguments, 3);
   size = mailbox->notice_size;
   if (size > notices.size || size > sizeof mailbox->notices) return to_number(env, -1);
@@ -88,6 +89,17 @@ static napi_value exchange(napi_env env, napi_callback_info info) {
 
 static napi_value pid_of(napi_env env, napi_callback_info info) {
   return to_number(env, kernel_in(arguments_of(env, info))->pid);
+}
+
+static napi_value forks_of(napi_env env, napi_callback_info info) {
+  Arguments arguments = arguments_of(env, info);
+  const Mailbox *mailbox = kernel_in(arguments)->mailbox;
+  Bytes pids = bytes_at(arguments, 1);
+  size_t count = 0;
+  for (size_t i = 0; mailbox != NULL && i < MAX_FORKS && count < pids.size / sizeof(int32_t); i++) {
+    if (mailbox->forks[i] != 0) ((int32_t *)pids.bytes)[count++] = mailbox->forks[i];
+  }
+  return to_number(env, count);
 }
 
 static napi_value reap(napi_env env, napi_callback_info info) {
@@ -109,7 +121,7 @@ __attribute__((visibility("default"))) napi_value napi_register_module_v1(napi_e
   static const struct {
     const char *name;
     napi_callback function;
-  } all[] = {{"launch", launch}, {"exchange", exchange}, {"pidOf", pid_of},
+  } all[] = {{"launch", launch}, {"exchange", exchange}, {"pidOf", pid_of}, {"forksOf", forks_of},
              {"reap", reap},     {"stop", stop},         {"seek", seek}};
   for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
     napi_value function;

@@ -8,13 +8,16 @@ typedef struct {
   Mailbox *mailbox; // null once the kernel is stopped
   pid_t pid;        // of its first process, and of the group of all
   int core;         // the one that its first process is bound to, or -1
+  long next_tick;   // on the host's monotonic clock
 } Kernel;
+
+typedef enum { TURN_CAME, KERNEL_KILLED = -1, TICK_CAME = -2 } Awaited;
 
 // process.c
 // Returns 0 or an error number.
 int launch_kernel(Kernel *kernel, const char *path);
-// Both return false if a process of the kernel was killed.
-bool await_turn(Kernel *kernel);
+Awaited await_turn(Kernel *kernel);
+// Returns false if a process of the kernel was killed.
 bool reap_processes(Kernel *kernel);
 void pass_turn(Kernel *kernel);
 void stop_kernel(Kernel *kernel);

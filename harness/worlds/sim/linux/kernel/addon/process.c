@@ -10,8 +10,8 @@
 #include <time.h>
 #include <unistd.h>
 
-// How often to look whether a silent kernel still exists.
-static const struct timespec check_interval = {.tv_nsec = 200000000};
+// How often to measure a kernel's memory, and to look whether a silent one still exists.
+static const struct timespec tick = {.tv_nsec = 25000000};
 
 static _Noreturn void become_kernel(const char *path, int mailbox, pid_t parent) {
   // It ends with this thread, even after kill -9. Its own group keeps Ctrl-C away from it.
@@ -74,13 +74,25 @@ void pass_turn(Kernel *kernel) {
   syscall(SYS_futex, &kernel->mailbox->turn, FUTEX_WAKE, 1);
 }
 
-bool await_turn(Kernel *kernel) {
-  uint32_t *turn = &kernel->mailbox->turn;
-  while (__atomic_load_n(turn, __ATOMIC_ACQUIRE) == KERNELS_TURN) {
-    bool has_failed = syscall(SYS_futex, turn, FUTEX_WAIT, KERNELS_TURN, &check_interval) < 0 && errno != EAGAIN;
-    if (has_failed && !reap_processes(kernel)) return false;
-  }
+static bool is_tick_due(Kernel *kernel) {
+  struct timespec time;
+  clock_gettime(CLOCK_MONOTONIC_COARSE, &time);
+  long now = time.tv_sec * 1000000000L + time.tv_nsec;
+  if (kernel->next_tick == 0) kernel->next_tick = now + tick.tv_nsec;
+  if (now < kernel->next_tick) return false;
+  // The next interval begins after the measurement, however long that takes.
+  kernel->next_tick = 0;
   return true;
+}
+
+Awaited await_turn(Kernel *kernel) {
+  uint32_t *turn = &kernel->mailbox->turn;
+  while (!is_tick_due(kernel)) {
+    if (__atomic_load_n(turn, __ATOMIC_ACQUIRE) != KERNELS_TURN) return TURN_CAME;
+    bool has_failed = syscall(SYS_futex, turn, FUTEX_WAIT, KERNELS_TURN, &tick) < 0 && errno != EAGAIN;
+    if (has_failed && !reap_processes(kernel)) return KERNEL_KILLED;
+  }
+  return TICK_CAME;
 }
 
 void stop_kernel(Kernel *kernel) {

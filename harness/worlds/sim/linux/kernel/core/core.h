@@ -84,6 +84,8 @@ typedef struct {
 #define NOTIFY(type, ...) add_notice(type, VALUES(__VA_ARGS__), 0)
 
 void open_mailbox(void);
+// A place in the mailbox for the ID of a new real process. Halts the machine if there is none.
+int32_t *place_for_fork(void);
 // The caller fills the record's `size` bytes.
 Record *add_notice(Notice type, Values values, size_t size);
 // Takes back the last notice.

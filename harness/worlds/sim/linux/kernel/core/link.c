@@ -29,6 +29,13 @@ void open_mailbox(void) {
   mailbox = (Mailbox *)address;
 }
 
+int32_t *place_for_fork(void) {
+  for (size_t i = 0; i < MAX_FORKS; i++) {
+    if (mailbox->forks[i] == 0) return &mailbox->forks[i];
+  }
+  halt(HALT_EXHAUSTED, EAGAIN);
+}
+
 Record *add_notice(Notice type, Values values, size_t size) {
   if (mailbox->notice_size + record_size(size) > sizeof mailbox->notices) {
     mailbox->notice_size = 0;

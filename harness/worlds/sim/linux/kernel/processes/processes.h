@@ -33,6 +33,7 @@ typedef struct {
   bool exists;
   uint32_t has_turn; // a futex
   void *own_stack;
+  int32_t *real_id; // in the mailbox, unless it is the first
   Layout layout;
 } Space;
 

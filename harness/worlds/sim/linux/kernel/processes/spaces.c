@@ -36,8 +36,9 @@ void switch_to(Thread *thread) {
 }
 
 // Returns true in the new process. It is a child of the simulator, and ends with it.
-static bool fork_real_process(void) {
-  long id = HOST(clone, CLONE_PARENT | CLONE_FILES | SIGCHLD);
+static bool fork_real_process(Space *space) {
+  space->real_id = place_for_fork();
+  long id = HOST(clone, CLONE_PARENT | CLONE_FILES | CLONE_PARENT_SETTID | SIGCHLD, 0, space->real_id);
   if (id < 0) halt(HALT_EXHAUSTED, -id);
   if (id > 0) return false;
   HOST(prctl, PR_SET_PDEATHSIG, SIGKILL);
@@ -51,14 +52,17 @@ static Space *hand_over(Space *own, Space *next) {
   // Once the other process runs, this one must not touch the kernel's state.
   bool is_unused = own->users == 0 && own != first_space;
   own->has_turn = false;
-  if (is_unused) deallocate(own, sizeof *own);
+  if (is_unused) {
+    *own->real_id = 0;
+    deallocate(own, sizeof *own);
+  }
 
   if (next->exists) {
     __atomic_store_n(&next->has_turn, true, __ATOMIC_RELEASE);
     HOST(futex, &next->has_turn, FUTEX_WAKE, 1);
   } else {
     next->exists = true;
-    if (fork_real_process()) return next;
+    if (fork_real_process(next)) return next;
   }
   if (is_unused) HOST(exit_group, 0);
   while (!__atomic_load_n(&own->has_turn, __ATOMIC_ACQUIRE)) HOST(futex, &own->has_turn, FUTEX_WAIT, false);

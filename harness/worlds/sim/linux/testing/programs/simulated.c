@@ -134,3 +134,27 @@ CASE(outside) {
     if (is_step(*step, "stat")) stat(path, &(struct stat){0});
   }
 }
+
+static char *map_anonymous(size_t size, int sharing) {
+  return mmap(NULL, size, PROT_READ | PROT_WRITE, sharing | MAP_ANONYMOUS, -1, 0);
+}
+
+// Takes the mebibytes of its second argument in the way that the first names. Then it keeps running, to be measured.
+CASE(take) {
+  const char *way = arguments[0];
+  size_t size = atol(arguments[1]) << 20;
+  int file = open(arguments[2] == NULL ? "file" : arguments[2], O_RDWR | O_CREAT, 0666);
+  if (is_step(way, "reserved")) map_anonymous(size, MAP_PRIVATE);
+  if (is_step(way, "private") || is_step(way, "inherited")) memset(map_anonymous(size, MAP_PRIVATE), 1, size);
+  if (is_step(way, "inherited") && fork() == 0) pause();
+  if (is_step(way, "shared")) memset(map_anonymous(size, MAP_SHARED), 1, size);
+  if (is_step(way, "child") && fork() == 0) memset(map_anonymous(size, MAP_PRIVATE), 1, size), pause();
+  if (is_step(way, "allocated") || is_step(way, "mapped")) SHOW(fallocate(file, 0, 0, size));
+  if (is_step(way, "mapped")) memset(mmap(NULL, size, PROT_WRITE, MAP_SHARED, file, 0), 1, size);
+  if (is_step(way, "removed")) unlink("file");
+  for (size_t done = 0; done < size; done += sizeof buffer) {
+    if (is_step(way, "written") || is_step(way, "removed")) SHOW(write(file, buffer, sizeof buffer));
+    if (is_step(way, "reused")) SHOW(pwrite(file, buffer, sizeof buffer, 0) < 0 || fsync(file) < 0);
+  }
+  for (;;) usleep(1000), puts("running");
+}
