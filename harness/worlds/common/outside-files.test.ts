@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Target } from '#harness/core/model/target';
-import { mayHoldDataOf, outsideCaveat } from './outside-files.ts';
+import { ignoredPathsOf, mayHoldData, outsideCaveat } from './outside-files.ts';
 
 const system = { programs: () => ({ db: { ignore: ['cpus', '/cache/'] } }) } as unknown as NonNullable<
   Target['system']
@@ -16,7 +16,7 @@ test.each([
   ['/app/__pycache__/main.cpython-311.pyc', false],
   ['/tmp/hsperfdata_root/7', false],
 ])('%s may hold data: %s', (path, expected) => {
-  expect(mayHoldDataOf('db-1', { target: { system }, variant: {} })(path)).toBe(expected);
+  expect(mayHoldData(path, ignoredPathsOf('db-1', { system }, {}))).toBe(expected);
 });
 
 test('a caveat is the same for all numbered files of a kind', () => {

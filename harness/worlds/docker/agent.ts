@@ -13,6 +13,7 @@ import { type Capture, probeCapture, startCapture } from './agent/calls/capture.
 import { socketCaller } from './agent/engine-call.ts';
 import { createFaults, subjectOf } from './agent/faults.ts';
 import { createFileRequests } from './agent/files/requests.ts';
+import { createSparedFiles } from './agent/files/spared.ts';
 import { openJournal } from './agent/journal.ts';
 import { createLane } from './agent/lane.ts';
 import { type Relay, startOutside } from './agent/outside.ts';
@@ -42,6 +43,7 @@ if (run === '' || !label.endsWith(`=${run}`)) throw new Error('the agent was sta
 const call = socketCaller(agentSocket);
 const onFiles = createFileRequests(call);
 const faults = createFaults({ run, call, journal: openJournal('/journal/leases.jsonl') });
+const spared = createSparedFiles(faults, call);
 const crashTraps = createCrashTraps(faults, reply);
 
 // Requests that change packet filters run one at a time, as do requests on processes and disks, unless their subjects differ.
@@ -198,6 +200,10 @@ async function perform(request: AgentRequest): Promise<Omit<AgentReply, 'id'>> {
       return {};
     case 'power-restored':
       return { evidence: await faults.powerRestored(request.node, request.folder) };
+    case 'note-starts':
+    case 'spare-files':
+    case 'used-files':
+      return spared(request);
     case 'scan-files':
     case 'files-in-use':
     case 'write-files':

@@ -36,6 +36,7 @@ import { ports } from './entry/settings.ts';
 import { needsRelays } from './faults/capabilities.ts';
 import type { ClusterParts } from './faults/injector.ts';
 import { createMalfunctions } from './faults/malfunctions.ts';
+import { createSparedFiles } from './faults/spared-files.ts';
 import { prepare } from './images/preparation.ts';
 import type { ContainerNode } from './nodes/container-node.ts';
 import { execIn } from './nodes/exec.ts';
@@ -161,6 +162,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     if (tracedStore === undefined) await setUp();
     phases.end('setup');
     await watchLinks(started);
+    const spared = await createSparedFiles(options, started, clock);
     await calls?.begin();
     clock.begin(await measureEngineOffset(started.agent));
     phases.end('fault agent');
@@ -179,6 +181,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
       closed: clock.isOver,
       agent: malfunctions.watching(started.agent),
       malfunctions,
+      spared,
       lines: logs.lines,
       laterProbes,
       isBehind: prepared.isBehind,
@@ -201,7 +204,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
         if (error !== undefined) throw error;
         if (clock.isOver()) return;
         outside?.stubs.finish();
-        await Promise.all([logs.flushNotes(nodes, http), calls?.finish(), ...(laterProbes ?? [])]);
+        await Promise.all([logs.flushNotes(nodes, http), calls?.finish(), spared.record(), ...(laterProbes ?? [])]);
       },
       close,
     };

@@ -195,6 +195,9 @@ function laneOf(request: AgentRequest, journal: Journal): LaneName {
     case 'report-sites':
     case 'disarm-file':
     case 'starting':
+    case 'note-starts':
+    case 'spare-files':
+    case 'used-files':
     case 'await-release':
       return 'none';
     case 'reset':

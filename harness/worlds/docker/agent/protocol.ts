@@ -17,6 +17,7 @@ import type {
 import type { CrashSite, ReachedSite, SiteReport } from '#harness/core/faults/crash-sites';
 import type { FileChange, FolderScan } from '#harness/core/model/stack/own-container';
 import type { Call, Evidence, Nanos, NodeId } from '#harness/core/model/types';
+import type { FileUse } from '#harness/worlds/common/outside-files';
 import type { OpenPort } from '../../common/start-up/model.ts';
 
 /** If the controller is silent for this long, the agent considers it dead and removes the run. */
@@ -229,6 +230,12 @@ export type AgentRequest =
   | { readonly do: 'restarted'; readonly node: NodeId }
   /** Reports whether the unsynced canary file was lost in the power cut. */
   | { readonly do: 'power-restored'; readonly node: NodeId; readonly folder: string }
+  /** Notes when the nodes have started, to know later which files they have changed. */
+  | { readonly do: 'note-starts'; readonly nodes: readonly NodeId[] }
+  /** Starts watching the files that a node has changed, apart from those in `ignored`. Send while the node is down. */
+  | { readonly do: 'spare-files'; readonly node: NodeId; readonly ignored: readonly string[] }
+  /** Returns `used`: those of the watched files that have been read. */
+  | { readonly do: 'used-files' }
   /** Heals everything, removes the run's resources and exits. */
   | { readonly do: 'finish' };
 
@@ -263,12 +270,19 @@ export interface AgentEvent {
   readonly lookedUp?: { readonly name: string; readonly from: string };
 }
 
+export interface UsedFile {
+  readonly node: NodeId;
+  readonly path: string;
+  readonly use: FileUse;
+}
+
 export interface AgentReply {
   readonly id: number;
   readonly sites?: SiteReport;
   readonly evidence?: Evidence;
   readonly abilities?: Abilities;
   readonly scan?: FolderScan;
+  readonly used?: readonly UsedFile[];
   readonly inUse?: readonly string[];
   readonly device?: string;
   readonly files?: Readonly<Record<string, string>>;

@@ -16,6 +16,7 @@ import type { NodeReport } from '../entry.ts';
 import type { ContainerNode } from '../nodes/container-node.ts';
 import { requestNode } from '../nodes/http.ts';
 import type { Malfunctions } from './malfunctions.ts';
+import type { SparedFiles } from './spared-files.ts';
 
 export interface ClusterParts {
   readonly target: Target;
@@ -26,6 +27,7 @@ export interface ClusterParts {
   readonly agent: AgentLink;
   readonly clientPorts: ClientPorts;
   readonly malfunctions: Malfunctions;
+  readonly spared: Pick<SparedFiles, 'spare'>;
   readonly lines: ActivitySource;
   /** If set, a network fault or its heal counts as soon as its rules are in place. The run must wait for these probes at its end. */
   readonly laterProbes: Promise<Evidence>[] | undefined;

@@ -65,8 +65,15 @@ export function processFaults(
     return join([stopped, await parts.malfunctions.verify(recreation), await revive(node, async () => [])]);
   };
 
+  /** For the faults that reach the data folder, and no other file. */
+  const hitDisks: typeof takeDownEach = async (ids, ...rest) => {
+    const fault = await takeDownEach(ids, ...rest);
+    if (fault.evidence.took) await Promise.all([...new Set(ids)].map(parts.spared.spare));
+    return fault;
+  };
+
   const cutPower = (ids: readonly NodeId[], how: 'power-cut' | 'tear-write'): Promise<ActiveFault> =>
-    takeDownEach(
+    hitDisks(
       ids,
       'power-cut',
       ({ id }) => agent.prove({ do: how, node: id, folder: folderOf(id) }),
@@ -88,11 +95,9 @@ export function processFaults(
     kill: ({ nodes }) => takeDownEach(nodes, 'killed', ({ id }) => agent.prove({ do: 'kill', node: id })),
     stop: ({ nodes }) => takeDownEach(nodes, 'stopped', stopGracefully),
     wipe: ({ nodes }) =>
-      takeDownEach(nodes, 'killed', ({ id }) => agent.prove({ do: 'wipe', node: id, folder: folderOf(id) })),
+      hitDisks(nodes, 'killed', ({ id }) => agent.prove({ do: 'wipe', node: id, folder: folderOf(id) })),
     'disk-rot': ({ nodes, corruption }) =>
-      takeDownEach(nodes, 'killed', ({ id }) =>
-        agent.prove({ do: 'corrupt', node: id, folder: folderOf(id), corruption }),
-      ),
+      hitDisks(nodes, 'killed', ({ id }) => agent.prove({ do: 'corrupt', node: id, folder: folderOf(id), corruption })),
     power: ({ nodes }) => cutPower(nodes, 'power-cut'),
     pause: ({ nodes }) => pauseNodes(injector, pauseCounts, nodes),
   };

@@ -66,7 +66,7 @@ export async function withData<T>(
 }
 
 /** Paths to the host's root file system: through process 1, which may be inaccessible, or through the engine. */
-function engineRoots(): string[] {
+export function engineRoots(): string[] {
   const engines = readdirSync('/proc').filter((pid) => {
     try {
       return /^\d+$/.test(pid) && /^(dockerd|containerd)\n/.test(readFileSync(`/proc/${pid}/comm`, 'utf8'));

@@ -3,7 +3,7 @@ import { caveatNote } from '#harness/core/faults/caveats';
 import { serviceOf } from '#harness/core/faults/topology';
 import type { NodeEvent, NodeId } from '#harness/core/model/types';
 import type { WorldOptions } from '#harness/core/model/world';
-import { maxNamedFiles, mayHoldDataOf, outsideCaveat } from '#harness/worlds/common/outside-files';
+import { ignoredPathsOf, maxNamedFiles, mayHoldData, outsideCaveat } from '#harness/worlds/common/outside-files';
 import { sizeText } from '../limits.ts';
 import type { Clients } from './clients.ts';
 import type { Logs } from './logs.ts';
@@ -17,7 +17,7 @@ export interface Caveats {
 }
 
 export function createCaveats(options: WorldOptions, clients: Clients, { mask }: Logs): Caveats {
-  const { recorder } = options;
+  const { target, variant, recorder } = options;
   const { hosts } = clients.host.kernel.internet;
   const recorded = new Set<string>();
   const ofFiles = new Set<string>();
@@ -37,7 +37,7 @@ export function createCaveats(options: WorldOptions, clients: Clients, { mask }:
       lookForData();
     },
     readSpared(node, path) {
-      if (ofFiles.size >= maxNamedFiles || !mayHoldDataOf(node, options)(path)) return;
+      if (ofFiles.size >= maxNamedFiles || !mayHoldData(path, ignoredPathsOf(node, target, variant))) return;
       const caveat = outsideCaveat(mask(path));
       ofFiles.add(caveat);
       note(node, caveat);
