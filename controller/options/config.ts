@@ -35,7 +35,9 @@ export function findConfig(folder: string, configOption?: string): string | unde
 
 export async function loadConfig(file: string): Promise<ConfigInput> {
   const { createJiti } = await import('jiti');
-  const jiti = createJiti(import.meta.url, { alias: packageAliases(), moduleCache: true });
+  // A config may hold passwords, and jiti would leave a copy of each file that it compiles where anyone can read it.
+  const withoutCopies = { fsCache: false, esmEvalTempFile: false };
+  const jiti = createJiti(import.meta.url, { alias: packageAliases(), moduleCache: true, ...withoutCopies });
   let config: unknown;
   try {
     config = await jiti.import(file, { default: true });
