@@ -1,44 +1,87 @@
 /** Folders that take seconds to build, kept in `~/.cache/pitchpole/lockstep` under a hash of their inputs. */
 // biome-ignore-all lint/plugin: The cache ages in real time, and no run can see it.
 import { createHash, randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
 import { errorMessage, HarnessError } from '#harness/core/util/errors';
+import { type Manifest, manifestOf, matchesManifest } from './manifest.ts';
 import { removeAtEnd } from './scratch.ts';
 
 const maxIdleMs = 7 * 24 * 3600 * 1000;
 /** A file beside each folder holds the folder's name. It shows that the folder is the cache's, and when it was last used. */
 const stampSuffix = '.last-used';
 
+/** An entry has the built files in a folder of their own, because their users list or copy all of them. */
+const layout = { files: 'files', manifest: 'manifest.json' };
+
+type Builder = (folder: string) => Promise<void>;
+
 const folders = new Map<string, Promise<string>>();
 
-/** Returns the folder for `inputs`. If it does not exist yet, `build` fills an empty one. */
-export function cachedFolder(kind: string, inputs: unknown, build: (folder: string) => Promise<void>): Promise<string> {
-  const name = `${kind}-${createHash('sha256').update(JSON.stringify(inputs)).digest('hex').slice(0, 16)}`;
+/** Returns the folder for `inputs`, which must not be changed. If it is missing or damaged, `build` fills an empty one. */
+export function cachedFolder(kind: string, inputs: unknown, build: Builder): Promise<string> {
+  // With the layout in the hash, releases that lay an entry out differently can share the cache.
+  const name = `${kind}-${createHash('sha256')
+    .update(JSON.stringify([layout, inputs]))
+    .digest('hex')
+    .slice(0, 16)}`;
   const folder = folders.get(name) ?? findOrBuild(name, build);
   folders.set(name, folder);
   return folder;
 }
 
-/** Concurrent builds each use their own draft, and the first rename wins. */
-async function findOrBuild(name: string, build: (folder: string) => Promise<void>): Promise<string> {
+/**
+ * A damaged entry is passed over, and its replacement gets the next number. Removing it at once could hit a folder that is not the
+ * cache's, or one that another thread has just rebuilt. It is no longer stamped, so `removeUnused` takes it later.
+ */
+async function findOrBuild(name: string, build: Builder): Promise<string> {
   const cache = openCache();
-  const folder = join(cache, name);
-  writeFileSync(`${folder}${stampSuffix}`, name);
-  if (existsSync(folder)) return folder;
+  for (let number = 1; ; number++) {
+    const entry = join(cache, number === 1 ? name : `${name}-${number}`);
+    const exists = lstatSync(entry, { throwIfNoEntry: false }) !== undefined;
+    if (exists && !isIntact(entry)) continue;
+    writeFileSync(`${entry}${stampSuffix}`, basename(entry));
+    if (!exists) await buildEntry(cache, entry, build);
+    return join(entry, layout.files);
+  }
+}
+
+function isIntact(entry: string): boolean {
+  try {
+    const manifest = JSON.parse(readFileSync(join(entry, layout.manifest), 'utf8')) as Manifest;
+    return matchesManifest(join(entry, layout.files), manifest);
+  } catch {
+    return false;
+  }
+}
+
+/** Concurrent builds each use their own draft, and the first rename wins. */
+async function buildEntry(cache: string, entry: string, build: Builder): Promise<void> {
   removeUnused(cache);
   const draft = join(cache, `draft-${randomUUID()}`);
+  const files = join(draft, layout.files);
   removeAtEnd(draft);
-  mkdirSync(draft);
+  // An entry may hold a user's image or database, and a cache that was restored in CI may be open to others.
+  mkdirSync(files, { recursive: true, mode: 0o700 });
   try {
-    await build(draft);
-    renameSync(draft, folder);
+    await build(files);
+    writeFileSync(join(draft, layout.manifest), JSON.stringify(manifestOf(files)));
+    renameSync(draft, entry);
   } catch (error) {
     rmSync(draft, { recursive: true, force: true });
-    if (!existsSync(folder)) throw error;
+    if (!existsSync(entry)) throw error;
   }
-  return folder;
 }
 
 export function openCache(): string {
