@@ -53,6 +53,8 @@ const firstRevisionWith = {
   keyValueWords: 4,
   /** A simulated node that needs too much memory or disk ends the run. */
   nodeLimits: 5,
+  /** An HTTP error such as 401 closes a driver's session, as other errors do. */
+  closesRejectedSessions: 5,
 };
 
 export const runsWith = (change: keyof typeof firstRevisionWith, { revision = 0 }: HistoryHeader): boolean =>

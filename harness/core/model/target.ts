@@ -131,6 +131,8 @@ export interface Connection {
   readonly notesAnswers?: boolean;
   /** A refused connection of the user's own code counts as no effect. Only set in the replay of an older simulated run. */
   readonly trustsRefusals?: boolean;
+  /** A driver's session is kept after any HTTP error that had no effect. Only set in the replay of an older simulated run. */
+  readonly keepsRejectedSessions?: boolean;
 }
 
 /** Performs the workload's operations against the target. */

@@ -4,7 +4,7 @@ import { type Contract, type ContractCall, defineService, type LogOptions, log }
 import type { FailurePattern, Target } from '#harness/core/model/target';
 import type { Move, Round } from '#harness/core/search/round';
 import { type Test, testsOf } from '#harness/core/test/test';
-import { type FullRunResult, runOnce } from '#harness/run/run';
+import { type FullRunResult, type RunConfig, runOnce } from '#harness/run/run';
 import { runConfigOf } from '#harness/run/run-config';
 import { combine } from '#targets/built-ins';
 
@@ -81,7 +81,10 @@ export const loseAnswers: Move = { do: 'lose-answers', share: 0.2 };
 export const kill: Move = { do: 'fault', kind: 'kill', choice: 0 };
 
 /** Plays a round for each move, which lasts for a second. */
-export function play(target: Target, world: 'sim' | 'docker', ...moves: Move[]): Promise<FullRunResult> {
+export const play = (target: Target, world: 'sim' | 'docker', ...moves: Move[]): Promise<FullRunResult> =>
+  runOnce(configOf(target, world, moves));
+
+export function configOf(target: Target, world: 'sim' | 'docker', moves: readonly Move[]): RunConfig {
   const step = { stream: 1, trigger: { on: 'time' }, role: 'all' } as const;
   const rounds = moves.map(
     (move): Round => ({
@@ -97,5 +100,5 @@ export function play(target: Target, world: 'sim' | 'docker', ...moves: Move[]):
   );
   const pattern = target.patterns.find(({ id }) => id.endsWith('/generated')) as FailurePattern;
   const config = runConfigOf({ target, pattern, test: testsOf(pattern)[0] as Test }, world, { isTrial: true, rounds });
-  return runOnce({ ...config, seed: 1, registries: combine([target]) });
+  return { ...config, seed: 1, registries: combine([target]) };
 }

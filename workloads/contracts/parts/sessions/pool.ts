@@ -3,7 +3,7 @@
  * its session even then, because closing it might release the lock.
  */
 import type { Completion, Invocation, JsonObject, NodeId } from '#harness/core/model/types';
-import { statusOf, wasDeclined } from '../completions.ts';
+import { isConflict, isRateLimited, statusOf, wasDeclined } from '../completions.ts';
 import type { FunctionRule } from '../definition.ts';
 
 /** The result of the user's `open`. */
@@ -24,6 +24,12 @@ export interface Session {
 export class SessionPool {
   readonly #sessions = new Set<Session>();
   readonly #closing = new Set<Promise<void>>();
+  readonly #keepsRejected: boolean;
+
+  /** @param keepsRejected see `Connection.keepsRejectedSessions` */
+  constructor(keepsRejected: boolean) {
+    this.#keepsRejected = keepsRejected;
+  }
 
   /** Returns the session of the operation's owner, an idle one, or a new one. */
   take(node: NodeId, { input }: Invocation, { holding }: FunctionRule, open: () => Promise<Opening>): Session {
@@ -38,7 +44,8 @@ export class SessionPool {
   }
 
   giveBack(session: Session, { key = '' }: Invocation, { holding }: FunctionRule, completion: Completion): void {
-    const isAnswered = completion.type === 'ok' || wasDeclined(completion) || isRejected(completion);
+    const isKept = isRejected(completion) && (this.#keepsRejected || isUsualRefusal(completion));
+    const isAnswered = completion.type === 'ok' || wasDeclined(completion) || isKept;
     session.calls--;
     session.hasFailed ||= !isAnswered;
     if (holding === 'takes' && completion.type === 'ok' && completion.output !== false) session.keys.add(key);
@@ -77,3 +84,6 @@ const isIdle = ({ calls, keys }: Session): boolean => calls === 0 && keys.size =
 
 const isRejected = (completion: Completion): boolean =>
   completion.type === 'fail' && statusOf(completion) !== undefined;
+
+/** The contracts count these as answers. With a new session, a client might also escape its rate limit. */
+const isUsualRefusal = (completion: Completion): boolean => isConflict(completion) || isRateLimited(completion);
