@@ -11,7 +11,6 @@ export const resolve = {
     { find: /^pitchpole\/porcupine-ts$/, replacement: source('porcupine/src') },
     { find: /^pitchpole\/porcupine-ts\/workers$/, replacement: source('porcupine/src/workers') },
     { find: /^pitchpole\/elle-ts$/, replacement: source('elle/src') },
-    { find: /^jiti$/, replacement: fileURLToPath(new URL('./test/testing/jiti.ts', import.meta.url)) },
   ],
 };
 

@@ -37,7 +37,12 @@ export async function loadConfig(file: string): Promise<ConfigInput> {
   const { createJiti } = await import('jiti');
   // A config may hold passwords, and jiti would leave a copy of each file that it compiles where anyone can read it.
   const withoutCopies = { fsCache: false, esmEvalTempFile: false };
-  const jiti = createJiti(import.meta.url, { alias: packageAliases(), moduleCache: true, ...withoutCopies });
+  const jiti = createJiti(import.meta.url, {
+    alias: packageAliases(),
+    virtualModules: await loadedSources(),
+    moduleCache: true,
+    ...withoutCopies,
+  });
   let config: unknown;
   try {
     config = await jiti.import(file, { default: true });
@@ -62,6 +67,12 @@ function packageAliases(): Record<string, string> {
     ...Object.entries(entryPoints).map(([name, url]) => [name, fileURLToPath(url)]),
     ...checkers.map((name) => [name, resolve(name)]),
   ]);
+}
+
+/** Without a build, jiti would compile all of pitchpole again for each config. It gets the modules that are running instead. */
+async function loadedSources(): Promise<Record<string, unknown>> {
+  const sources = Object.entries(entryPoints).filter(([, url]) => url.pathname.endsWith('.ts'));
+  return Object.fromEntries(await Promise.all(sources.map(async ([name, url]) => [name, await import(url.href)])));
 }
 
 function validate(config: unknown, file: string): asserts config is ConfigInput {
