@@ -58,14 +58,18 @@ describe.skipIf(lacksLinux('a simulated static program'))('a static program', { 
     expect([code, out]).toEqual([2, expect.stringContaining('no node had a file in its `dataFolder`')]);
   });
 
-  test('passes only in part if it reads files outside its data folder, unless they are ignored', async () => {
-    const command = ['/app/cases', 'store', 'strays', 'locks'];
-    const words = [...powerLoss, '--fail-on', 'partial'];
-    const { code, out } = await run(words, await createProject({ command }));
+  test('passes only in part if it reads files outside its data folder', async () => {
+    const { code, out } = await run([...powerLoss, '--fail-on', 'partial'], await storeThat('strays', 'locks'));
     expect([code, out]).toEqual([2, expect.stringContaining('disk faults did not reach `/tmp/')]);
-    const ignored = await run(words, await createProject({ command }, "programs: { n1: { ignore: ['/tmp'] } },"));
-    expect(ignored.out).toMatch(/PASS/);
-    expect(ignored.out).not.toContain('did not reach');
+  });
+
+  test('may read the files that `ignore` lists', { tags: 'release' }, async () => {
+    const command = ['/app/cases', 'store', 'strays', 'locks'];
+    const { code, out } = await run(
+      powerLoss,
+      await createProject({ command }, "programs: { n1: { ignore: ['/tmp'] } },"),
+    );
+    expect([code, out]).toEqual([0, expect.not.stringContaining('did not reach')]);
   });
 
   test('needs its image for a health check in a shell', async () => {

@@ -55,7 +55,7 @@ export class Limits {
   }
 
   /** Call it before a file is created or gets more bytes. If it returns false, the run ends. */
-  hasRoom(bytes: number, others: OtherFiles): boolean {
+  hasSpace(bytes: number, others: OtherFiles): boolean {
     if (this.gap !== undefined) return false;
     // A write may be kept twice until it is synced, and may need a whole new chunk.
     this.credit -= 2 * bytes + chunkSize;
@@ -68,9 +68,9 @@ export class Limits {
     return this.gap === undefined;
   }
 
-  /** @throws SimulationGap unless `hasRoom` */
-  requireRoom(bytes: number, others: OtherFiles): void {
-    if (!this.hasRoom(bytes, others)) throw this.gap;
+  /** @throws SimulationGap unless `hasSpace` */
+  requireSpace(bytes: number, others: OtherFiles): void {
+    if (!this.hasSpace(bytes, others)) throw this.gap;
   }
 
   /**

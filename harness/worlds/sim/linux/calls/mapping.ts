@@ -4,7 +4,7 @@ import { syncContents } from '../files/contents.ts';
 import { FileMemory } from '../files/file-memory.ts';
 import type { Inode } from '../files/inode.ts';
 import { canRead, canWrite } from '../files/open-files.ts';
-import { otherFilesOf } from '../files/room.ts';
+import { otherFilesOf } from '../files/other-files.ts';
 import type { System } from '../system.ts';
 import { pageSize } from '../x86-64.ts';
 import type { Handlers } from './call.ts';
@@ -68,7 +68,7 @@ export function mapFile(
   }
   // Reading from a mapping needs no system call.
   machine.spared.read(inode.content, offset, size);
-  inode.memory ??= new FileMemory(link, inode, (bytes) => machine.limits.hasRoom(bytes, otherFilesOf(system)));
+  inode.memory ??= new FileMemory(link, inode, (bytes) => machine.limits.hasSpace(bytes, otherFilesOf(system)));
   return link.perform('map', [address, size, protection, flags, inode.memory.kernelDescriptor, offset]).values[0];
 }
 

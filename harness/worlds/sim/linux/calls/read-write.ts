@@ -4,7 +4,7 @@ import { resizeContent, syncContents, writeContent } from '../files/contents.ts'
 import type { Inode } from '../files/inode.ts';
 import { existing } from '../files/lookup.ts';
 import { canWrite, type OpenFile } from '../files/open-files.ts';
-import { otherFilesOf } from '../files/room.ts';
+import { otherFilesOf } from '../files/other-files.ts';
 import type { Values } from '../link/protocol.ts';
 import { randomBytes, type System } from '../system.ts';
 import { Open } from '../x86-64.ts';
@@ -102,7 +102,7 @@ function fallocate(call: Call): Reply {
   if (!isFile(inode)) throw new Errno('ENODEV');
   const zeros = mode & (Allocate.punchHole | Allocate.zeroRange) ? Math.min(size, inode.size() - offset) : 0;
   if (zeros > 0) {
-    call.system.machine.limits.requireRoom(zeros, otherFilesOf(call.system));
+    call.system.machine.limits.requireSpace(zeros, otherFilesOf(call.system));
     writeContent(call.system, inode, offset, new Uint8Array(zeros));
   }
   if (!(mode & Allocate.keepSize)) resizeContent(call.system, inode, Math.max(inode.size(), offset + size), 'allocate');

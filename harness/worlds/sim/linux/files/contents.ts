@@ -7,7 +7,7 @@ import type { Reply } from '../calls/call.ts';
 import type { System } from '../system.ts';
 import { pageSize } from '../x86-64.ts';
 import type { Inode } from './inode.ts';
-import { otherFilesOf } from './room.ts';
+import { otherFilesOf } from './other-files.ts';
 
 /** The limit of ext4. */
 const maxFileSize = 2 ** 44;
@@ -16,7 +16,7 @@ const maxFileSize = 2 ** 44;
 export function writeContent(system: System, inode: Inode, offset: number, bytes: Uint8Array): number {
   const { tree, machine } = system;
   if (offset + bytes.length > maxFileSize) throw new Errno('EFBIG');
-  machine.limits.requireRoom(bytes.length, otherFilesOf(system));
+  machine.limits.requireSpace(bytes.length, otherFilesOf(system));
   const content = contentOf(inode);
   const file = dataPathOf(system, inode);
   let written = 0;

@@ -17,11 +17,11 @@ export class FileMemory {
   private readonly descriptor: number;
   private readonly link: Link;
   private readonly inode: Inode;
-  private readonly hasRoom: (bytes: number) => boolean;
+  private readonly hasSpace: (bytes: number) => boolean;
   private mayBeWritten = false;
 
-  constructor(link: Link, inode: Inode, hasRoom: (bytes: number) => boolean) {
-    this.hasRoom = hasRoom;
+  constructor(link: Link, inode: Inode, hasSpace: (bytes: number) => boolean) {
+    this.hasSpace = hasSpace;
     this.link = link;
     this.inode = inode;
     this.kernelDescriptor = link.perform('create-memory').values[0];
@@ -62,7 +62,7 @@ export class FileMemory {
       const size = readSync(this.descriptor, piece, 0, Math.min(pieceSize, end - start), start);
       const known = content.read(start, start + size);
       if (piece.compare(known, 0, size, 0, size) === 0) continue;
-      if (!this.hasRoom(size)) return;
+      if (!this.hasSpace(size)) return;
       this.inode.isChanged = true;
       for (let offset = 0; offset < size; offset += pageSize) {
         const page = piece.subarray(offset, Math.min(size, offset + pageSize));

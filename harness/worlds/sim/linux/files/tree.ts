@@ -153,7 +153,7 @@ export class Tree {
     if (inode.content !== undefined) return;
     const path = inode.lastPath;
     const disk = this.diskOf(path);
-    this.machine.limits.requireRoom(inode.size(), () => this.otherContents());
+    this.machine.limits.requireSpace(inode.size(), () => this.otherContents());
     disk.write(path, 0, readEntry(inode.original));
     disk.settle(path);
     inode.content = disk.find(path) as FileContent;

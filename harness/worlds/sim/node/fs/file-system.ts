@@ -57,7 +57,7 @@ export class FileSystem {
 
   create(path: string, kind: 'file' | 'directory', mode: number): void {
     const { owner, tree } = this;
-    this.#requireRoom(0);
+    this.#requireSpace(0);
     const identity = `${tree.nameOf(path)} ${this.random.unit()}`;
     const attributes = newAttributes(identity, mode & ~0o022, globalThis.Date.now());
     Object.assign(attributes, { uid: owner.process.getuid?.() ?? 0, gid: owner.process.getgid?.() ?? 0 });
@@ -82,7 +82,7 @@ export class FileSystem {
     const before = this.tree.get(path);
     if (before.stored !== undefined) return before;
     const entry = { kind: before.kind, stored: this.tree.copyUp(path) };
-    this.#requireRoom(entry.stored.length());
+    this.#requireSpace(entry.stored.length());
     setAttributes(entry.stored, attributesOf(before, this.tree.nameOf(path)));
     for (const file of this.#files.values()) if (file.path === path && file.entry.original) file.entry = entry;
     return entry;
@@ -151,7 +151,7 @@ export class FileSystem {
       if (stream === 'stdout' || stream === 'stderr') this.owner.machine.print(stream, Buffer.from(bytes).toString());
       return;
     }
-    this.#requireRoom(bytes.length);
+    this.#requireSpace(bytes.length);
     // Linux ignores the position in append mode.
     const offset = file.flags & O_APPEND ? stored.length() : (position ?? file.position);
     const name = this.storedName(file);
@@ -182,8 +182,8 @@ export class FileSystem {
     return disk.find(name) === entry.stored ? name : disk.linksTo(entry.stored)?.[0];
   }
 
-  #requireRoom(bytes: number): void {
-    this.owner.machine.limits.requireRoom(bytes, () =>
+  #requireSpace(bytes: number): void {
+    this.owner.machine.limits.requireSpace(bytes, () =>
       [...this.#files.values()].flatMap(({ entry }) => entry.stored ?? []),
     );
   }
