@@ -83,6 +83,19 @@ describe('the selection', () => {
     expect(overBudget).toEqual(expect.arrayContaining(Object.keys(usersOfClock('cli'))));
   });
 
+  it('takes a loosely related end-to-end test last', () => {
+    const sources = {
+      ...project,
+      'test/cli/cli.e2e.test.ts': "import '#cli/commands/run';",
+      'cli/commands/run.ts': "import './replay.ts';",
+    };
+    expect(select(['cli/commands/replay.ts'], sources).selected).toEqual([
+      'cli/commands/record.test.ts',
+      'cli/main.test.ts',
+      'test/cli/cli.e2e.test.ts',
+    ]);
+  });
+
   it('has every changed test, however many there are', () => {
     const tests = usersOfClock('cli');
     expect(select(Object.keys(tests), tests).selected).toEqual(Object.keys(tests));

@@ -60,13 +60,13 @@ function ringsAround(file: string, tests: readonly string[], importers: Importer
   if (file.endsWith('.md')) return [tests.filter((test) => testsOfDocs.includes(test))];
   const [neighbors = [], above = []] = testsAbove(file, tests);
   const modules = usersOf(file).filter((user) => !isTest(user));
+  const near = [ownTests(file), usersOf(file).filter(isTest), namesakesOf(file, tests)];
+  const far = [neighbors, modules.flatMap((module) => [...ownTests(module), ...usersOf(module).filter(isTest)]), above];
+  // An end-to-end test needs a build, so one that is only loosely related comes last.
   const rings = [
-    ownTests(file),
-    usersOf(file).filter(isTest),
-    namesakesOf(file, tests),
-    neighbors,
-    modules.flatMap((module) => [...ownTests(module), ...usersOf(module).filter(isTest)]),
-    above,
+    ...near,
+    ...far.map((ring) => ring.filter((test) => !isEndToEnd(test))),
+    far.flat().filter(isEndToEnd),
   ];
   return rings.map((ring) => ring.toSorted((a, b) => sharedDepth(b, file) - sharedDepth(a, file)));
 }
