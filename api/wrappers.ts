@@ -24,6 +24,7 @@ import {
 } from '../harness/worlds/process/client-program.ts';
 import { checkers as builtInCheckers } from '../targets/built-ins.ts';
 import { createChecker } from '../targets/public-checkers.ts';
+import { keptValues } from '../workloads/contracts/parts/workload/kept-values.ts';
 import { workloadPattern } from '../workloads/contracts/parts/workload/pattern.ts';
 import { type RunConfig, type RunOptions, withCurrentNames } from './run-options.ts';
 
@@ -60,7 +61,7 @@ export function defineService(service: ServiceInput): Target {
   } as Service;
   // A status endpoint may not read the role and the term atomically, so one sample proves nothing.
   const leaderCheck = builtInCheckers['split-brain']({ signs: 2 });
-  return createService(resolved, { leaderCheck, searchPattern: workloadPattern });
+  return createService(resolved, { leaderCheck, searchPattern: workloadPattern, promisedChecks: keptValues });
 }
 
 function resolveFaults(faults: NonNullable<ServiceInput['faults']>): Service['faults'] {

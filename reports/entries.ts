@@ -67,8 +67,15 @@ export function violationsOf(finding: Finding): ViolationEntry[] {
     .flatMap((result) => failedRunsOf(result).flatMap((run) => violationsIn(run, result, finding)));
   const isAccepted = ({ status }: Entry): number => Number(status === 'known');
   return groupsOf(all, ({ name }) => name)
-    .map(([first]) => first)
+    .flatMap(byExplanation)
     .sort((a, b) => isAccepted(a) - isAccepted(b) || urgencyOf(a.anomaly) - urgencyOf(b.anomaly));
+}
+
+/** Keeps the first of some entries with one name. Crashes with different explanations each stay, with their signatures as a suffix. */
+function byExplanation(entries: readonly ViolationEntry[]): ViolationEntry[] {
+  const distinct = groupsOf(entries, ({ anomaly }) => anomaly.signature ?? '').map(([first]) => first);
+  if (distinct.length === 1) return distinct;
+  return distinct.map((entry) => ({ ...entry, name: [entry.name, entry.anomaly.signature ?? []].flat().join(' #') }));
 }
 
 /** Points that are inconclusive for the same reason share an entry. */
@@ -139,7 +146,13 @@ export function entryName({ id, name, point }: Named, checker: string | undefine
 /** Says how often it occurred. A checker lists only its first anomalies. */
 export function repeatLines({ times, result: { search } }: ViolationEntry): string[] {
   const [failure] = search?.failures ?? [];
-  if (search && failure) return [`It occurred in ${formatCount(failure.trials)} of ${plural(search.trials, 'trial')}.`];
+  if (search && failure) {
+    const others = (failure.others ?? []).flatMap(({ file }) => file ?? []).map((file) => `\`${file}\``);
+    return [
+      `It occurred in ${formatCount(failure.trials)} of ${plural(search.trials, 'trial')}.`,
+      ...(others.length === 0 ? [] : [`After other faults, and perhaps for another reason: ${others.join(', ')}.`]),
+    ];
+  }
   return times > 1 ? [`The run has at least ${plural(times - 1, 'more violation')} like it.`] : [];
 }
 

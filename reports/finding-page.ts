@@ -20,6 +20,7 @@ import { earliestFirst } from './blame.ts';
 import { type Breakdown, breakdownOf } from './breakdown.ts';
 import { scenarioLines, symptomLines } from './contract.ts';
 import { type Entry, openPointsOf, repeatLines, shrinkageOf, violationsOf } from './entries.ts';
+import { exemptionLines } from './exemptions.ts';
 import {
   byFailure,
   decisiveVariant,
@@ -162,6 +163,7 @@ export function findingPage(finding: Finding, suite: SuiteResult): FindingPage {
       ...finding.tests.flatMap(({ search, outcome }) =>
         search && outcome !== 'PASS' ? sentence(describeSearch(search)) : [],
       ),
+      ...exemptionLines([finding]).map(sentence),
       ...symptomLines(finding),
       ...(finding.outcome === 'FAIL'
         ? []

@@ -3,6 +3,7 @@
 import type { SuiteResult } from '../harness/core/model/finding.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { type Entry, entriesOf, entryTitle } from './entries.ts';
+import { exemptionLines } from './exemptions.ts';
 import { displayStatus, totalsOf } from './model.ts';
 import {
   changeRows,
@@ -79,6 +80,7 @@ export function markdownSummary(suite: SuiteResult, workspace?: string): string 
     ...[...(suite.missing ?? []), ...untestedServices(suite.findings), ...linesBesideKnown(suite.findings)].map(
       (sentence) => `**${escaped(sentence)}**`,
     ),
+    ...exemptionLines(suite.findings).map((line) => escaped(line)),
     ...(suite.interrupted ? ['Interrupted. These are the results so far.'] : []),
     ...(suite.warnings ?? []).map((warning) => `**Warning:** ${escaped(warning)}`),
     ...changeBlocks(suite),

@@ -18,6 +18,7 @@ import { seedText } from '../harness/core/util/random.ts';
 import { outageLines } from './outage.ts';
 import { mainAnomaly, type Summary, summarize } from './summary.ts';
 import { plural, type Shown, sentence, visible } from './text.ts';
+import { withExitCauses } from './timeline/exit-causes.ts';
 import type { Records } from './trace/attribution.ts';
 import type { Race } from './trace/competing.ts';
 import type { Waterfall } from './waterfall/rows.ts';
@@ -105,7 +106,7 @@ export function runPage(
   like: Summary | undefined,
 ): RunPage {
   const anomaly = anomalyOf(result, tested);
-  const { history } = result;
+  const history = result.history && withExitCauses(result.history);
   const summary = history === undefined ? undefined : summarize(history, anomaly, like);
   const others = othersOf(result, tested, anomaly);
   return {
@@ -270,7 +271,7 @@ export function anomalyOf(run: RunResult | undefined, { test, known, search }: T
   const unaccepted = unacceptedIn(run, known);
   // One trial can be the example of several failures.
   const [failure] = search?.failures ?? [];
-  const own = failure && mostRelevant(all, known).filter((anomaly) => showsFailure(anomaly, failure.anomaly));
+  const own = failure && mostRelevant(all, known).filter((anomaly) => showsFailure(anomaly, failure));
   if (failure && own?.length) return mainAnomaly(own, [failure.anomaly]);
   return mainAnomaly(unaccepted, expected) ?? mainAnomaly(all, expected);
 }

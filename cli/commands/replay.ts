@@ -31,6 +31,7 @@ import {
 import { slowProgress } from '../../controller/screen.ts';
 import { lineageOf } from '../../harness/core/codec/header.ts';
 import { encodeRun } from '../../harness/core/codec/results.ts';
+import { stoppedNote } from '../../harness/core/faults/malfunction.ts';
 import { storedRoundsOf } from '../../harness/core/measure/episodes.ts';
 import type { Finding, RunResult } from '../../harness/core/model/finding.ts';
 import type { Target } from '../../harness/core/model/target.ts';
@@ -44,6 +45,7 @@ import { type Origin, replay as replayRun } from '../../harness/run/replay.ts';
 import { type Overrides, withKnown } from '../../harness/run/run-config.ts';
 import { findingOfRuns } from '../../harness/suite/results/single-runs.ts';
 import { storedRun } from '../../harness/suite/runners/stored-run.ts';
+import { createBudget, noEffort } from '../../harness/suite/trials/budget.ts';
 import type { BreakFlags } from '../replay/breakpoint.ts';
 import { episodeToRepeat, noEpisodes, playingStored } from '../replay/episode.ts';
 import { argumentsOf, inWorld, namedRun, type OriginFlags, recordedRun } from '../replay/origin.ts';
@@ -172,6 +174,8 @@ async function replayOnce(context: Context, { what, stored, opened, asked }: Rep
         heartbeat: slowProgress(context.stderr, pattern.id),
         ...defined({ createWorld: clusters?.createWorld ?? breakpoint?.createWorld }),
         ...(world === 'docker' || simulation !== undefined ? { logs } : {}),
+        // A node that has kept a trial busy would do so again.
+        ...(stored?.events.some(({ name }) => name === stoppedNote) && { watchEvents: createBudget(noEffort).watch }),
         sink(line) {
           check.onLine(line);
           breakpoint?.onLine(line);

@@ -1,4 +1,5 @@
 /** `pitchpole shrink` for a history with stored rounds. One from containers is shrunk in the simulator, if its steps fail there too. */
+
 import type { Context } from '../../controller/context.ts';
 import type { Project } from '../../controller/lookup.ts';
 import type { Settings } from '../../controller/options/options.ts';
@@ -13,7 +14,9 @@ import { isKnown } from '../../harness/core/test/known.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
+import { crashVerdicts } from '../../harness/run/crashes.ts';
 import { originOf } from '../../harness/run/replay.ts';
+import { checkersOf } from '../../harness/run/run-config.ts';
 import { findingOfRuns } from '../../harness/suite/results/single-runs.ts';
 import { createSession } from '../../harness/suite/runners/session.ts';
 import { shrinkBySteps } from '../../harness/suite/shrink/by-steps.ts';
@@ -38,11 +41,13 @@ export async function shrinkSteps(context: Context, history: History, options: O
   const { stdout, stderr } = context;
   const { target, pattern, test, seed, nodes, overrides: changed = {} } = originOf(history.header, project.registry);
   refuseWorld({ target, pattern }, 'sim');
-  const [anomaly] = failuresIn(
-    test.scenario.checkers.map((checker) => checker.check(history)),
-    changed.known,
-  );
-  if (anomaly === undefined) throw noFailure();
+  const { scenario } = test;
+  const workload = project.registry.workloads[scenario.workload];
+  const checkers = workload ? checkersOf({ test, scenario }, workload, history.header.workloadOptions ?? {}) : [];
+  const verdicts = [...crashVerdicts(history, scenario), ...checkers.map((checker) => checker.check(history))];
+  const [failure] = failuresIn(verdicts, changed.known);
+  if (failure === undefined) throw noFailure();
+  const { anomaly } = failure;
   // The user may ask for a known failure to be shrunk.
   const known = changed.known?.filter((entry) => !isKnown({ name: anomaly }, [entry]));
   const overrides = { ...changed, ...defined({ known }) };
@@ -70,7 +75,7 @@ export async function shrinkSteps(context: Context, history: History, options: O
     const own = { target, pattern, test, overrides, store, signal, searching };
     const session = createSession(pool, { ...own, errors: [], mayRefuse: true, heartbeat() {} });
     const shrunk = await shrinkBySteps(session, history, {
-      anomaly,
+      failure,
       name: 'shrunk',
       isThorough: true,
       limitMs: limit && limit / 1e6,

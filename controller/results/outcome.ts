@@ -50,10 +50,10 @@ const isPartial = (finding: Finding): boolean =>
   partialText([finding]) !== undefined ||
   decideBesideKnown(finding).kind === 'partial';
 
-/** If most runs were inconclusive, nothing is known. For an application one is enough, because it may have met a rare bug. */
+/** If most runs were inconclusive, nothing is known. For a search or an application one is enough, because it may have met a rare bug. */
 function isUndecided({ test, outcome, tried, inconclusive, buggy, search }: TestResult, target: string): boolean {
   if (outcome !== 'INCONCLUSIVE') return false;
-  if (search !== undefined) return true;
+  if (search !== undefined || test.scenario.steps?.hasEpisodes) return true;
   if (tried === 0) return (buggy?.shown?.valid ?? 'unknown') === 'unknown';
   return test.scenario.workload === actionsWorkload(target) ? inconclusive > 0 : 2 * inconclusive > tried;
 }
@@ -103,8 +103,13 @@ export function acceptance(known: readonly KnownFailure[], patterns: readonly st
 function remarkOn({ until, finding: named }: KnownFailure, finding: Finding, today: string): string | undefined {
   const { id } = finding.pattern;
   if (finding.accepted !== undefined || finding.skipped !== undefined) return undefined;
-  const hasGaps = finding.tests.some(({ sweep }) => sweep?.partial === true);
-  if (finding.outcome === 'PASS' && !hasGaps) return `${id} passes again: remove it from \`knownFailures\`.`;
+  // A test that has left something out may not have come to the failure.
+  if (finding.outcome === 'PASS' && !isPartial(finding)) {
+    const hasSearched = finding.tests.some(({ test }) => test.scenario.steps?.hasEpisodes);
+    return hasSearched
+      ? `${id} did not meet its known failure, which may be rare. Replay its history to see whether it is fixed.`
+      : `${id} passes again: remove it from \`knownFailures\`.`;
+  }
   if (until < today) return `The failure of ${id} was accepted until ${until}, which has passed.`;
   const reported = [...new Set(anomaliesOf(finding).flatMap((anomaly) => anomaly.id ?? []))];
   if (named === undefined || reported.length === 0 || reported.includes(named)) return undefined;

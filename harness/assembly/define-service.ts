@@ -4,7 +4,7 @@
  */
 
 import { actionsWorkload } from '../core/measure/application.ts';
-import type { ClientFactory, Connection, Target } from '../core/model/target.ts';
+import type { ClientFactory, Connection, Scenario, Target } from '../core/model/target.ts';
 import type { NodeId } from '../core/model/types.ts';
 import type { Checker } from '../core/model/verdict.ts';
 import { defined } from '../core/util/defined.ts';
@@ -20,6 +20,7 @@ import { mistake, preview, refuseUnknownKeys } from '../service/mistakes.ts';
 import { checkExports } from '../service/modules/check-exports.ts';
 import { resolveModule } from '../service/modules/module.ts';
 import { layoutOf } from '../service/nodes.ts';
+import type { ServicePromises } from '../service/promises.ts';
 import { tryRead, withShapeCheck } from '../service/read-shapes.ts';
 import { type SelfContainedClient, withClientReadiness } from '../service/self-contained-client.ts';
 import type { Service } from '../service/service.ts';
@@ -39,6 +40,8 @@ interface BuiltIns {
   /** The checker that `leads` turns on. */
   readonly leaderCheck: Checker;
   readonly searchPattern: SearchPattern;
+  /** The checkers that `survives` turns on for a workload. */
+  promisedChecks(promises: ServicePromises, scenario: Scenario): readonly Checker[];
 }
 
 /**
@@ -92,7 +95,8 @@ export function defineService(
   const hasLoadTests =
     application?.isChecked !== false ||
     [service.faults, service.clients, service.hooks, service.scenario].some((option) => option !== undefined);
-  const tested = { ...service, worlds, clients, leaderCheck: builtIns?.leaderCheck };
+  const promisedChecks = (load: Scenario): readonly Checker[] => builtIns?.promisedChecks(service, load) ?? [];
+  const tested = { ...service, worlds, clients, leaderCheck: builtIns?.leaderCheck, promisedChecks };
   const hasPromises = contracts.length > 0 || service.survives !== undefined;
   const layout = {
     nodes: size === undefined ? members : Object.keys(nodes.roles(size)),

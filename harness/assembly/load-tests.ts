@@ -37,6 +37,8 @@ export interface TestedService extends Pick<System, 'container' | 'helpers'>, Pi
   readonly leads?: unknown;
   /** Added if the service has `leads`, unless it has a checker of the same name. */
   readonly leaderCheck?: Checker | undefined;
+  /** The checkers that `survives` adds to the tests of a workload. */
+  promisedChecks?(scenario: Scenario): readonly Checker[];
 }
 
 interface Test {
@@ -258,6 +260,7 @@ export function loadScenarioOf(service: TestedService, workload: string, { aimsR
 function patternOf(service: TestedService, workload: string, test: string, plan: Plan): FailurePattern {
   const { name, worlds } = service;
   const isBaseline = plan.faults.length === 0;
+  const scenario = loadScenarioOf(service, workload, plan);
   return {
     id: `${name}/${test}`,
     title: isBaseline ? `${name} without faults` : `${name} under ${test}`,
@@ -271,7 +274,7 @@ function patternOf(service: TestedService, workload: string, test: string, plan:
       {
         name: test,
         about: isBaseline ? 'The workload without faults' : `The workload under ${test}`,
-        scenario: loadScenarioOf(service, workload, plan),
+        scenario: { ...scenario, checkers: withDefaults(scenario.checkers, service.promisedChecks?.(scenario) ?? []) },
       },
     ],
   };

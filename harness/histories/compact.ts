@@ -40,6 +40,8 @@ export interface CompactStore {
 /** @param services the names of the targets that are services */
 export function createCompactStore(store: RunStore, version: string, services: readonly string[]): CompactStore {
   const pending = new Map<string, Iterable<string>>();
+  /** The histories that must survive a `kill -9`, and so are written at once and in full. */
+  const urgent = new Set<string>();
   const forms = new Map<string, Form>();
   let left = uncompressedBudget;
   /** Lines may be serialized on demand, so they are read only if the history might be kept. */
@@ -59,7 +61,14 @@ export function createCompactStore(store: RunStore, version: string, services: r
     return ['file', text];
   };
   return {
-    store: { ...store, saveHistory: (name, lines) => void pending.set(name, lines) },
+    store: {
+      ...store,
+      saveHistory(name, lines, isUrgent = urgent.has(name)) {
+        if (isUrgent) store.saveHistory(name, lines);
+        else pending.set(name, lines);
+        if (isUrgent) urgent.add(name);
+      },
+    },
     write(finding) {
       mapRuns(finding, (run) => {
         const lines = run.file === undefined ? undefined : pending.get(run.file);

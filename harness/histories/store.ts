@@ -47,7 +47,7 @@ export interface RunStore {
   readonly folder: string;
   /** Opens a history for appending during the run. `name` is relative to the folder. */
   openHistory(name: string): HistoryFile;
-  saveHistory(name: string, lines: Iterable<string>): void;
+  saveHistory(name: string, lines: Iterable<string>, isUrgent?: boolean): void;
   saveFile(name: string, content: string | Uint8Array): void;
   /** The names of the files that were written through this store, including the logs and traces of its histories. */
   files(): string[];

@@ -1,45 +1,66 @@
 /** What the crashes of nodes mean for a run, whatever its checkers say. */
+import { unexemptDeaths } from '../core/exemptions/exits.ts';
+import { describeExit, isFatal, signatureOf } from '../core/exemptions/fatal-exits.ts';
 import { serviceOf } from '../core/faults/topology.ts';
-import { type Death, deathsOf, programmingError } from '../core/measure/deaths.ts';
+import type { Death } from '../core/measure/deaths.ts';
 import { truncate } from '../core/measure/format.ts';
-import { firstFaultAt, isDisturbed } from '../core/measure/phases.ts';
+import { recoveryAnomalies } from '../core/measure/no-recovery.ts';
+import { firstFaultAt } from '../core/measure/phases.ts';
 import type { Scenario } from '../core/model/target.ts';
 import type { History } from '../core/model/types.ts';
-import { invalid, type Verdict } from '../core/model/verdict.ts';
+import { type Anomaly, invalid, type Verdict } from '../core/model/verdict.ts';
+import { groupsOf } from '../core/util/groups.ts';
 
-type Policy = Pick<Scenario, 'acceptedCrashes' | 'steps'>;
-
-/** The crashes that no fault explains. They make the run inconclusive at best. */
-export const crashesOf = (history: History, policy: Policy = {}): string[] => unexpected(history, policy).map(describe);
-
-/** A failing verdict if a node of a user's service crashed before any fault. */
-export function crashVerdicts(history: History, policy: Policy): readonly Verdict[] {
-  const anomalies = (policy.acceptedCrashes === undefined ? [] : unexpected(history, policy))
-    .filter(({ event }) => event.at < firstFaultAt(history))
-    .map((death) => ({
-      name: 'node-crashed',
-      because: `Crash without any fault: ${describe(death).replace(/\.$/, '')}. If that is normal, add \`accept: { crashes: ['${serviceOf(death.event.node)}'] }\`.`,
-      operations: [],
-      at: death.event.at,
-    }));
-  return anomalies.slice(0, 1).map(({ because }) => invalid('crashes', anomalies, because));
+export interface CrashPolicy extends Partial<Pick<Scenario, 'acceptedCrashes' | 'steps' | 'checkers'>> {
+  /** A test of points reports the crashes that follow its faults by itself. */
+  readonly triesPoints?: boolean;
 }
 
-function unexpected(history: History, { acceptedCrashes, steps }: Policy): readonly Death[] {
-  // A restart policy allows exits after a fault, but a programming error between two faults may have nothing to do with them.
-  const isSuspect = ({ event: { at, name = '' } }: Death): boolean =>
-    programmingError.test(name) && !/fetch failed|terminated/.test(name) && !isDisturbed(history, { from: at, to: at });
-  const isLegalRefusal = ({ event: { at, node } }: Death): boolean => {
-    const before = { ...history, faults: history.faults.filter(({ from }) => from <= at) };
-    return [steps?.mayRefuse?.(before), steps?.mayStayDown?.(before)].flat().includes(node);
+const name = 'crashes';
+const maxListed = 3;
+
+/** The crashes that are neither exempt nor a violation. They make the run inconclusive at best. */
+export const crashesOf = (history: History, policy: CrashPolicy = {}): string[] =>
+  unexemptDeaths(history, policy)
+    .filter((death) => !isViolation(death, history, policy))
+    .slice(0, maxListed)
+    .map(describe);
+
+/** A failing verdict if a node of a user's service has crashed, and no other checker reports that. */
+export function crashVerdicts(history: History, policy: CrashPolicy): readonly Verdict[] {
+  const violations = unexemptDeaths(history, policy).filter((death) => isViolation(death, history, policy));
+  if (violations.length === 0) return [];
+  const hasChecker = policy.checkers?.some((checker) => checker.name === name) === true;
+  const finalExits = recoveryAnomalies(history).map(({ signature }) => signature);
+  const isReported = ({ event }: Death): boolean =>
+    event.at >= firstFaultAt(history) && (hasChecker || finalExits.includes(signatureOf(event)));
+  const anomalies = groupsOf(
+    violations.filter((death) => !isReported(death)),
+    ({ event }) => `${event.node} ${signatureOf(event)}`,
+  ).map(([first]) => anomalyOf(first, history));
+  return anomalies.slice(0, 1).map(({ because }) => invalid(name, anomalies, because));
+}
+
+/** After a fault, a test under load leaves an ordinary exit to the recovery phase. A search may restart the node before that. */
+function isViolation({ event, of }: Death, history: History, policy: CrashPolicy): boolean {
+  if (policy.acceptedCrashes === undefined) return false;
+  if (event.at < firstFaultAt(history)) return true;
+  return of === 'bug' && !policy.triesPoints && (isFatal(event) || policy.steps?.hasEpisodes === true);
+}
+
+function anomalyOf(death: Death, history: History): Anomaly {
+  const { event } = death;
+  const title = event.at < firstFaultAt(history) ? 'Crash without any fault' : 'Crash';
+  const hint = `If that is normal, add \`accept: { crashes: ['${serviceOf(event.node)}'] }\`.`;
+  return {
+    name: 'node-crashed',
+    because: `${title}: ${describe(death).replace(/\.$/, '')}. ${hint}`,
+    operations: [],
+    at: event.at,
+    signature: signatureOf(event),
   };
-  return deathsOf(history)
-    .filter((death) => death.of !== 'fault' || (acceptedCrashes !== undefined && isSuspect(death)))
-    .filter(({ event: { node } }) => ![node, serviceOf(node)].some((name) => acceptedCrashes?.includes(name)))
-    .filter((death) => !isLegalRefusal(death))
-    .slice(0, 3);
 }
 
 /** Some systems log a whole stack trace in one line. The history keeps the full text. */
-const describe = ({ event: { node, at, name }, fault }: Death): string =>
-  `${node} crashed after ${(at / 1e9).toFixed(3)} s${fault === undefined ? '' : `, possibly because of ${fault.nemesis}`}: ${truncate(name ?? 'no reason given', 300)}`;
+const describe = ({ event, fault }: Death): string =>
+  `${event.node} crashed after ${(event.at / 1e9).toFixed(3)} s${fault === undefined ? '' : `, possibly because of ${fault.nemesis}`}: ${truncate(describeExit(event), 300)}`;

@@ -30,7 +30,10 @@ export interface Origin
 }
 
 export type ReplayOptions = Origin &
-  Pick<RunConfig, 'registries' | 'createWorld' | 'messages' | 'sink' | 'rewrite' | 'signal' | 'logs' | 'heartbeat'>;
+  Pick<
+    RunConfig,
+    'registries' | 'createWorld' | 'messages' | 'sink' | 'rewrite' | 'signal' | 'logs' | 'heartbeat' | 'watchEvents'
+  >;
 
 export interface Replay {
   readonly run: FullRunResult;

@@ -30,7 +30,7 @@ import type {
   WorldKind,
 } from '../core/model/types.ts';
 import type { Checker } from '../core/model/verdict.ts';
-import type { Fork, World, WorldOptions } from '../core/model/world.ts';
+import type { Fork, TrialProbes, World, WorldOptions } from '../core/model/world.ts';
 import type { Round } from '../core/search/round.ts';
 import { type Test, type VariantName, variantOf, withoutSignal } from '../core/test/test.ts';
 import { defined } from '../core/util/defined.ts';
@@ -48,7 +48,9 @@ export interface WorldFactory {
   ): Promise<Provenance>;
 }
 
-export interface RunConfig {
+export interface RunConfig extends TrialProbes {
+  /** An earlier trial of the search had a verdict, so an error in this one is not a mistake in the config. */
+  readonly followsVerdict?: boolean;
   readonly target: Target;
   /** Recorded in the header, so that the stored history can be checked and replayed. */
   readonly pattern?: FailurePattern;

@@ -2,7 +2,8 @@
 
 import type { RunResult } from '../core/model/finding.ts';
 import { isSystem } from '../core/model/target-kinds.ts';
-import type { History } from '../core/model/types.ts';
+import type { History, Nanos } from '../core/model/types.ts';
+import type { World } from '../core/model/world.ts';
 import { maskedRun } from '../core/secrets/masked-run.ts';
 import { createSecrets, type Secrets } from '../core/secrets/secrets.ts';
 import { defined } from '../core/util/defined.ts';
@@ -11,6 +12,7 @@ import type { RunConfig, WorldFactory } from './run-config.ts';
 import { check } from './stages/check.ts';
 import { perform } from './stages/perform.ts';
 import { prepare } from './stages/prepare.ts';
+import { endsOnlyTrial, stoppedRun } from './stages/stopped.ts';
 import { closeWorld, startWorld } from './stages/world.ts';
 import { drawVaried } from './varied.ts';
 
@@ -35,7 +37,18 @@ export async function runOnce(config: RunConfig): Promise<FullRunResult> {
 async function execute(config: RunConfig, secrets?: Secrets): Promise<FullRunResult> {
   const startedAt = performance.now();
   const prepared = await prepare(config, secrets);
-  const world = await startWorld(prepared);
+  const stopped = (error: unknown, at: Nanos): FullRunResult => ({
+    ...stoppedRun(prepared, error, at),
+    milliseconds: performance.now() - startedAt,
+    interrupted: false,
+  });
+  let world: World;
+  try {
+    world = await startWorld(prepared);
+  } catch (error) {
+    if (endsOnlyTrial(error, prepared, false)) return stopped(error, 0);
+    throw error;
+  }
   const endHeartbeat = config.heartbeat && startHeartbeat(prepared.recorder, config.heartbeat);
   try {
     const performed = await perform(prepared, world);
@@ -44,6 +57,9 @@ async function execute(config: RunConfig, secrets?: Secrets): Promise<FullRunRes
     const result = check(prepared, performed, cleanupErrors);
     const { history, interrupted } = performed;
     return { ...result, milliseconds: performance.now() - startedAt, history, interrupted };
+  } catch (error) {
+    if (endsOnlyTrial(error, prepared, true)) return stopped(error, world.now());
+    throw error;
   } finally {
     endHeartbeat?.();
     await world.close();

@@ -8,7 +8,7 @@ export interface Accepted {
    * fails. For an invariant, `[404]` says that its `read` may never find anything.
    */
   readonly statuses?: Readonly<Record<string, readonly number[]>>;
-  /** The services that may exit without any fault, such as a worker that restarts after 100 jobs. */
+  /** The services that may exit or crash at any time, such as a worker that restarts after 100 jobs. */
   readonly crashes?: readonly string[];
 }
 

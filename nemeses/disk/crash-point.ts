@@ -16,6 +16,7 @@
  * - `holdUntil`: `acknowledgement` ends that wait as soon as any request succeeds. Default: `timeout`.
  * - `activity`: Text for the report on what the node is doing, such as `during its start`. Default: none.
  * - `by`: `power` loses unsynced data, `kill` keeps it. Default: `power`.
+ * - `tears`: With `no`, a power cut loses all unsynced data, and so leaves no half-written record. For simulated programs. Default: `yes`.
  * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
  * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
  * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
@@ -47,6 +48,7 @@ export const crashPoint = defineNemesis({
     'holdUntil',
     'activity',
     'by',
+    'tears',
   ],
   validate: validateTarget,
   async inject(context, options) {
@@ -57,6 +59,10 @@ export const crashPoint = defineNemesis({
     const activity = stringOption(options, 'activity', undefined);
     if (cluster.watchSites === undefined && (point.sites !== undefined || point.hold !== undefined)) {
       context.skip('`sites` and `holdMs` need containers or simulated programs');
+      return undefined;
+    }
+    if (point.tears === false && !cluster.simulatesPrograms) {
+      context.skip('`tears` needs simulated programs');
       return undefined;
     }
     const obstacle = context.cluster.cannot.get(point.by);
@@ -96,10 +102,14 @@ const latestRequests = 200;
 function readPoint(context: FaultContext, options: JsonObject): CrashPoint {
   const kind = choiceOption(options, 'kind', ['any', ...diskOperations], 'any');
   const file = patternOption(options, 'file');
+  const by = choiceOption(options, 'by', ['power', 'kill'], 'power');
+  const tears = choiceOption(options, 'tears', ['yes', 'no'], 'yes');
+  if (tears === 'no' && by === 'kill') refuse('tears', tears, 'It applies only to `by: power`.');
   return {
     operation: numberOption(options, 'operation', 1, 1),
     moment: choiceOption(options, 'moment', crashMoments, 'after'),
-    by: choiceOption(options, 'by', ['power', 'kill'], 'power'),
+    by,
+    ...(tears === 'no' && { tears: false }),
     ...(kind === 'any' ? {} : { kinds: [kind] }),
     ...defined({ file, sites: readSites(options), hold: readHold(context, options) }),
   };

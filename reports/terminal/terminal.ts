@@ -11,6 +11,7 @@ import { formatCount } from '../../harness/core/measure/format.ts';
 import { type Coverage, type Finding, type SuiteResult, shardText } from '../../harness/core/model/finding.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import { configurationLines } from '../configuration.ts';
+import { exemptionLines } from '../exemptions.ts';
 import { untestedLine } from '../fault-coverage.ts';
 import {
   displayStatus,
@@ -150,6 +151,7 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
       for (const sentence of untestedServices(suite.findings)) print(chalk.red(sentence));
       if (suite.interrupted) print(chalk.yellow('interrupted: these are the results so far'));
       for (const sentence of suite.missing ?? []) print(chalk.red(`missing: ${sentence}`));
+      for (const line of exemptionLines(suite.findings)) print(chalk.dim(line));
       print(totalsLine(suite));
       // Other shards test the pairs that this one did not.
       const untested = suite.shard === undefined ? untestedLine(suite.faultCoverage ?? []) : undefined;

@@ -1,7 +1,8 @@
 /** The lanes of a timeline that show what each node was: leader, down, paused, or in a state of its own. */
+
+import { exemptionNote } from '../../harness/core/exemptions/exemptions.ts';
 import { caveatNote } from '../../harness/core/faults/caveats.ts';
 import { unsimulatedNote } from '../../harness/core/faults/malfunction.ts';
-import { deathsOf } from '../../harness/core/measure/deaths.ts';
 import { stubNotes } from '../../harness/core/model/stack/stub.ts';
 import {
   assembledNote,
@@ -42,6 +43,7 @@ const notesOfHarness: readonly (string | undefined)[] = [
   substitutionNote,
   unsimulatedNote,
   caveatNote,
+  exemptionNote,
   stubNotes.start,
   stubNotes.end,
 ];
@@ -52,7 +54,6 @@ const notesOfHarness: readonly (string | undefined)[] = [
  * `{ backend: 'b4', isUp: false }`.
  */
 export function nodeLanes(history: History): NodeLane[] {
-  const killers = new Map(deathsOf(history).map(({ event, of, fault }) => [event, of === 'fault' ? fault : undefined]));
   return history.header.nodes.flatMap((node) => {
     const events = history.events.filter((event) => event.node === node && !notesOfHarness.includes(event.name));
     const spans: Span[] = [...leadership(history, node)];
@@ -76,8 +77,8 @@ export function nodeLanes(history: History): NodeLane[] {
       if (kind === 'killed' || kind === 'power-cut' || kind === 'stopped' || kind === 'crashed') {
         close(at);
         leave(at, states.values());
-        const killer = killers.get(event);
-        const crashed = killer === undefined ? 'crashed' : `exited during ${killer.nemesis}`;
+        const { causedBy }: { causedBy?: string } = Object(data);
+        const crashed = causedBy === undefined ? 'crashed' : `exited during ${causedBy}`;
         if (kind === 'crashed') open = { kind: 'down', from: at, label: `${crashed}: ${name}`, isCrash: true };
         else open = { kind: 'down', from: at, label: kind };
       } else if (kind === 'paused') {

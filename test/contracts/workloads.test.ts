@@ -105,7 +105,9 @@ it('draws each kind of round, reads every node, and replays from the stored roun
   const service = serviceOf('txn-list-append', '', { scenario: { rate: 10 } });
   const run = await search(service);
   expect([...problemsOf(run), ...untestedOf(run.verdicts)]).toEqual([]);
-  expect(run.verdicts.map(({ summary }) => summary).join()).toContain('the crash sites of `*.pid` files were left out');
+  expect(run.verdicts.map(({ summary }) => summary).join()).toContain(
+    'the crash sites that leave a `*.pid` file empty were left out',
+  );
   const rounds = episodesOf(run.history).flatMap(({ round }) => round ?? []);
   expect((await search(service, { rounds })).hash).toBe(run.hash);
 });

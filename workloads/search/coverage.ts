@@ -74,7 +74,7 @@ export function coverageOf(search: Search, abilities: Abilities): SearchCoverage
     ]),
     remarks: [
       ...(sites.watched.size > 0 && seen === 0 ? [`no crash site, because ${describeNoFiles(search)}`] : []),
-      ...(sites.spared.size > 0 ? ['the crash sites of `*.pid` files were left out'] : []),
+      ...(sites.spared.size > 0 ? ['the crash sites that leave a `*.pid` file empty were left out'] : []),
       ...(generation.replicas?.unpromised ?? []),
     ],
   };

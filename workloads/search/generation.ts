@@ -58,7 +58,7 @@ export interface Crashes {
   targets(): readonly string[];
   /** The nemeses among `survivedCrashes` that may now be injected in the middle of a request. */
   nemeses(): readonly string[];
-  /** Leaves out the sites of `*.pid` files. Those hold no data, and PostgreSQL leaves an empty one to its operator by design. Default: false. */
+  /** Leaves out the sites at which a `*.pid` file is still empty. It holds no data, and PostgreSQL leaves an empty one to its operator by design. Default: false. */
   readonly sparesPidFiles?: boolean;
   /** The hooks that may make the target change its files, by name. */
   hooksAt?(target: string): Readonly<Record<string, RandomHook>>;
@@ -83,6 +83,8 @@ export interface Replicas {
   readonly servesWithin: Nanos;
   /** How long to keep trying writes so that the rules can report an outage. Set if a connected majority must serve. */
   readonly provesOutageAfter?: Nanos;
+  /** The delay of all links under which a majority must still serve. Default: none. */
+  readonly toleratedDelay?: Nanos | undefined;
   /** The nodes that take reads. */
   readonly readers: readonly NodeId[];
   /** Reads the write that was acknowledged last. */

@@ -34,7 +34,7 @@ export const faultPlan = oneOf({
   swarm: shapeOf<PlanWith<'swarm'>>({ swarm: part, keep: 0 }),
 });
 
-export const checker = shapeOf<Checker>({ name: 0, check: 0, watch: 0 });
+export const checker = shapeOf<Checker>({ name: 0, check: 0, watch: 0, readAgain: 0 });
 
 const limit = strictShapeOf<NonNullable<Scenario['liveness']>>({ within: 0 });
 

@@ -58,7 +58,8 @@ type Unchanged =
   | 'violations'
   | 'known'
   | 'concerns'
-  | 'otherCaveats';
+  | 'otherCaveats'
+  | 'exemptions';
 
 export interface FlawFinding extends Pick<model.TestResult, Unchanged | 'otherAnomalies' | 'operations' | 'faults'> {
   readonly flaw: Flaw;

@@ -42,6 +42,8 @@ export interface CrashPoint {
   readonly file?: RegExp;
   /** `kill` kills the process. `power` also loses unsynced data. */
   readonly by: 'kill' | 'power';
+  /** With `false`, the power cut loses all unsynced data. Needs `Cluster.simulatesPrograms`. */
+  readonly tears?: false;
   /** Only count calls at the crash sites with these names. Needs `Cluster.watchSites`. Default: all. */
   readonly sites?: readonly string[];
   /**

@@ -76,8 +76,8 @@ type ProcessFault =
   | { readonly kind: 'stop' }
   /** SIGKILL, then deletes all data. Healing restarts the process on an empty disk. */
   | { readonly kind: 'wipe' }
-  /** Power loss: unsynced data is lost or torn. Healing restarts the process. */
-  | { readonly kind: 'power' }
+  /** Power loss: unsynced data is lost or torn. With `tears: false`, a simulated program loses all of it. Healing restarts the process. */
+  | { readonly kind: 'power'; readonly tears?: false }
   /** SIGSTOP. Healing sends SIGCONT. */
   | { readonly kind: 'pause' }
   /** Resets connections to clients and peers, losing data in flight. There is nothing to heal. */

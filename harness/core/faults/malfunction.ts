@@ -14,6 +14,9 @@ export const malfunctionNote = 'malfunction';
 /** Its data is what the simulator lacks, such as "the system call `inotify_init1`". */
 export const unsimulatedNote = 'not-simulated';
 
+/** Ends a trial that could not go on. Its data is the reason. */
+export const stoppedNote = 'trial-stopped';
+
 /** Names what the nodes have asked for and the simulator lacks, if anything. */
 export function describeUnsimulated({ events }: History): string | undefined {
   const notes = events.filter(({ kind, name }) => kind === 'note' && name === unsimulatedNote);

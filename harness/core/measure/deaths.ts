@@ -1,16 +1,16 @@
 /**
- * Finds the cause of each node crash: a bug, or a resource that a fault took away.
+ * Finds the cause of each exit of a node: a bug, or a fault that allows it. `docs/reference/exemptions.md` has the rules.
  *
- * A correct process may exit when fsync fails or its disk is read-only. Such an exit is expected if the fault targets
- * that node, is of a kind that can be fatal, is still active, and is named in the node's last output. A programming
- * error, such as a TypeError, is a bug even during a fault. If the output names no cause, the cause is unclear.
- *
- * A container with a restart policy may be designed to exit on any error, such as the loss of its database. Its exits are
- * expected once any fault has been injected, unless it keeps crashing after the last heal, or an assertion fails.
+ * A programming error, such as a failed assertion, is always a bug. A panic or a fatal signal is one too, unless the node's
+ * last output names the error that a fault has injected. If such a fault is active and the output names no cause, the cause is unclear.
  */
 
+import type { Exemption } from '../exemptions/exemptions.ts';
+import { isFatal, isProgrammingError } from '../exemptions/fatal-exits.ts';
 import type { Capability } from '../faults/cluster.ts';
+import { hookFault, hookOutcomeNote } from '../model/steps.ts';
 import type { Fault, History, JsonObject, Nanos, NodeEvent, NodeId } from '../model/types.ts';
+import { injectedFaults } from './phases.ts';
 
 export interface Death {
   /** The `crashed` event. */
@@ -19,6 +19,8 @@ export interface Death {
   readonly of: 'fault' | 'unclear' | 'bug';
   /** The fault that caused it, or may have. */
   readonly fault?: Fault;
+  /** Why the exit is expected. */
+  readonly exemption?: Exemption;
 }
 
 interface Cause {
@@ -66,16 +68,10 @@ export const isDiskError = (message: string): boolean =>
 const causeOf = (need: string): Cause | undefined =>
   Object.hasOwn(causes, need) ? causes[need as Capability] : undefined;
 
-/** Programming errors, which no missing resource explains. */
-export const programmingError = /^(Type|Reference|Range)Error\b|^panic: runtime error\b|segmentation fault/i;
-
-/** The program itself says that this must never happen, whatever the faults. */
-const failedAssertion = /^AssertionError\b/;
-
 /** How long after a heal a process may still exit because of an earlier error, including the time to notice the exit. */
 export const exitGracePeriod: Nanos = 1_000_000_000;
 
-/** How long after the last heal a node may still exit because its dependencies are recovering. */
+/** How long after a heal a node may still be catching up, or waiting for its dependencies. */
 const recoveryTime: Nanos = 10_000_000_000;
 
 /** The exit code of a container that its restart policy then restarted. */
@@ -88,33 +84,77 @@ export const isRestarted = (exit: NodeEvent): boolean => restartCodeOf(exit) !==
 export const lastChangeOf = ({ events }: Pick<History, 'events'>, id: NodeId, time = Number.POSITIVE_INFINITY) =>
   events.findLast(({ node, kind, at }) => node === id && kind !== 'note' && at < time);
 
-/** All crashes of the history, in order. A clean exit that is followed by a restart is not a crash. */
-export function deathsOf({ events, faults }: Pick<History, 'events' | 'faults'>): readonly Death[] {
-  const crashes = events.filter((event) => event.kind === 'crashed' && restartCodeOf(event) !== 0);
-  const injected = faults.filter(({ skipped }) => skipped === undefined);
-  const healedAt = injected.reduce((last, { until = Number.POSITIVE_INFINITY }) => Math.max(last, until), 0);
-  const lateCrashes = crashes.filter(({ at }) => at > healedAt + recoveryTime);
-  return crashes.map((event) => {
-    const { at, node, name: lastOutput = '' } = event;
-    if (failedAssertion.test(lastOutput)) return { event, of: 'bug' };
-    if (isRestarted(event) && !lateCrashes.some((late) => late.node === node)) {
-      const fault = injected.findLast(({ from }) => from <= at);
-      // A call that is held is only slow.
-      if (fault !== undefined && fault.options.isHold !== true) return { event, of: 'fault', fault };
+/** An exit with code 0 that is followed by a restart. */
+export const isCleanExit = (event: NodeEvent): boolean => event.kind === 'crashed' && restartCodeOf(event) === 0;
+
+type Course = Pick<History, 'events' | 'faults'>;
+
+/** All crashes of the history, in order. A clean exit is not a crash. */
+export const deathsOf = (history: Course): readonly Death[] =>
+  history.events
+    .filter((event) => event.kind === 'crashed' && !isCleanExit(event))
+    .map((event) => deathOf(event, history));
+
+function deathOf(event: NodeEvent, history: Course): Death {
+  if (isProgrammingError(event)) return { event, of: 'bug' };
+  const exempt = (exemption: Exemption, fault: Fault): Death => ({ event, of: 'fault', fault, exemption });
+  const { cause, suspect } = injectedErrorAt(event, history);
+  if (cause !== undefined) return exempt('injected-error', cause);
+  if (!isFatal(event)) {
+    const removal = removalAt(event, history);
+    if (removal !== undefined) return exempt('removed-member', removal);
+    const disturbance = isRestarted(event) ? disturbanceAt(event.at, history) : undefined;
+    if (disturbance !== undefined) return exempt('restart-policy', disturbance);
+  }
+  return suspect === undefined ? { event, of: 'bug' } : { event, of: 'unclear', fault: suspect };
+}
+
+/** Finds the fault whose error the node's last output names, or else one that was active and can be fatal. */
+function injectedErrorAt(event: NodeEvent, history: Course): { readonly cause?: Fault; readonly suspect?: Fault } {
+  const { at, node, name: lastOutput = '' } = event;
+  let suspect: Fault | undefined;
+  for (const fault of injectedFaults(history)) {
+    if (!fault.nodes.includes(node) || at < fault.from) continue;
+    for (const { output, permanent } of (fault.mayKill ?? []).flatMap((need) => causeOf(need) ?? [])) {
+      const active = permanent === true || fault.until === undefined || at < fault.until;
+      const affected = active || at - lastAffectedAt(fault.until as Nanos, event, history.events) <= exitGracePeriod;
+      if (affected && output.test(lastOutput)) return { cause: fault };
+      if (active) suspect ??= fault;
     }
-    if (programmingError.test(lastOutput)) return { event, of: 'bug' };
-    let suspect: Fault | undefined;
-    for (const fault of faults) {
-      if (fault.skipped !== undefined || !fault.nodes.includes(node) || at < fault.from) continue;
-      for (const { output, permanent } of (fault.mayKill ?? []).flatMap((need) => causeOf(need) ?? [])) {
-        const active = permanent === true || fault.until === undefined || at < fault.until;
-        const affected = active || at - lastAffectedAt(fault.until as Nanos, event, events) <= exitGracePeriod;
-        if (affected && output.test(lastOutput)) return { event, of: 'fault', fault };
-        if (active) suspect ??= fault;
-      }
-    }
-    return suspect === undefined ? { event, of: 'bug' } : { event, of: 'unclear', fault: suspect };
-  });
+  }
+  return suspect === undefined ? {} : { suspect };
+}
+
+const isRecent = ({ from, until = Number.POSITIVE_INFINITY }: Fault, at: Nanos): boolean =>
+  from <= at && at <= until + recoveryTime;
+
+/** The latest fault that can have given a node an error at that time. A hook cannot, and a call that is held is only slow. */
+const disturbanceAt = (at: Nanos, history: Course): Fault | undefined =>
+  injectedFaults(history).findLast(
+    (fault) => fault.nemesis !== hookFault && fault.options.isHold !== true && isRecent(fault, at),
+  );
+
+/** A workload's hooks have a prefix. */
+const isHook = (action: unknown, name: string): boolean => action === name || action === `hooks.${name}`;
+
+/**
+ * Finds the call of `leave` because of which the node may exit. After it has been added again, it can still find its removal in
+ * the log, but only while it catches up.
+ */
+function removalAt({ at, node }: NodeEvent, history: Course): Fault | undefined {
+  const lastCallOf = (hook: string): Fault | undefined =>
+    injectedFaults(history).findLast(
+      ({ nemesis, options, from }) =>
+        nemesis === hookFault && isHook(options.action, hook) && options.input === node && from <= at,
+    );
+  const [leave, join] = [lastCallOf('leave'), lastCallOf('join')];
+  if (leave === undefined || join === undefined || join.from < leave.from) return leave;
+  const outcome = history.events.find(
+    (event) => event.name === hookOutcomeNote && isHook(Object(event.data).action, 'join') && event.at >= join.from,
+  );
+  const isBack = Object(outcome?.data).type === 'ok';
+  const isCatchingUp = isRecent(join, at) || disturbanceAt(at, history) !== undefined;
+  return !isBack || isCatchingUp ? leave : undefined;
 }
 
 /** The last time the node could see an error from the fault. A node that is paused at the heal sees it when it resumes. */

@@ -11,6 +11,7 @@ import {
   type Requests,
 } from '../model/types.ts';
 import type { Anomaly } from '../model/verdict.ts';
+import { defined } from '../util/defined.ts';
 import { formatCount, formatDuration, truncate } from './format.ts';
 import { isOk, succeeded } from './outcomes.ts';
 import { injectedFaults, lastHealAt } from './phases.ts';
@@ -34,8 +35,10 @@ function anomalyOf(failure: NoRecovery, history: History): Anomaly {
   const [name, title] = hadFault ? ['no-recovery', 'No recovery'] : ['unavailable', 'Unavailable'];
   const place = nodes.length === 1 ? `on ${nodes[0]}` : 'on any node';
   const faults = hadFault ? `The last fault was healed at ${formatDuration(at)}` : 'There was no fault';
-  if ('down' in failure)
-    return { name, because: `${title}: ${nodes[0]} ${failure.down}. ${faults}.`, operations: [], at };
+  if ('down' in failure) {
+    const because = `${title}: ${nodes[0]} ${failure.down}. ${faults}.`;
+    return { name, because, operations: [], at, ...defined({ signature: failure.signature }) };
+  }
   if ('work' in failure) {
     const because = `${title}: ${failure.work} did not resume ${place}. ${faults}, and the load was resumed for ${formatDuration(waited)} after the final reads.`;
     return { name, because, operations: [], at };

@@ -30,6 +30,8 @@ export interface ServingOptions {
   readonly reportsRecovery?: boolean;
 }
 
+export const defaultLeastSuccess = 0.05;
+
 const name = 'serving';
 /** An action that never succeeded in this many attempts was not tested. */
 const minAttempts = 20;
@@ -49,7 +51,7 @@ export function successShare(history: Pick<History, 'operations'> & Partial<Hist
 
 function check(
   history: History,
-  { least = 0.05, ownSockets = false, reportsRecovery = true }: ServingOptions,
+  { least = defaultLeastSuccess, ownSockets = false, reportsRecovery = true }: ServingOptions,
 ): Verdict {
   const load = withoutInvariantReads(history, loadOperations(history));
   if (load.length === 0) return unknown(name, 'no operations ran: increase the duration or the rate');
@@ -89,7 +91,8 @@ function check(
       `${counts}, but all ${formatCount(rejected)} compare-and-sets failed their precondition, although some expected the current value: check how the target compares values`,
     );
   }
-  if (served < least * load.length) {
+  // A short trial may spend most of its time under faults, so the trials of a search are counted together.
+  if (served < least * load.length && history.header.changed?.isTrial !== true) {
     return inconclusive(`only ${counts}, but the scenario's \`leastSuccess\` requires ${percent(least)}`);
   }
   const failures = least === 0 || isApplication(history) ? [] : failuresAtEnd(history);

@@ -1,7 +1,9 @@
 /** The results of runs, tests, patterns and suites. `harness/core/codec` translates them from and to the stored format. */
 
+import type { ExemptionCounts } from '../exemptions/exemptions.ts';
 import type { MatrixFault } from '../matrix/fault-model.ts';
 import type { NightlyChanges, WorstValue } from '../nights/model.ts';
+import type { FailureName } from '../search/failures.ts';
 import type { Round } from '../search/round.ts';
 import type { SearchTotals } from '../search/trials.ts';
 import type { Concern, Failure, Outcome } from '../test/outcome.ts';
@@ -50,6 +52,8 @@ export interface RunResult {
   readonly doubts: readonly string[];
   /** Why a run without violations proves nothing: too few operations succeeded, or no fault was injected. `valid` is then `unknown`. */
   readonly vacuous?: string;
+  /** How often a crash, an outage or a wrong answer of a service was not reported, by the exemption that applied. */
+  readonly exemptions?: ExemptionCounts;
   /** When the load was stopped early because a violation had been found. */
   readonly stoppedAt?: Nanos;
   /** Set if the run failed, and ended before its steps or its load were over. */
@@ -58,6 +62,8 @@ export interface RunResult {
   readonly continuation?: Continuation;
   /** The simulator's fingerprint of the execution. */
   readonly hash?: string;
+  /** Set if a failed run of a service took another course when it was repeated. It says where, and the run may not replay. */
+  readonly unrepeatable?: string;
   /** How many operations were sabotaged. */
   readonly sabotaged?: number;
   /** The marks that the nodes reached, sorted. Simulator only. */
@@ -125,10 +131,11 @@ export interface ShrunkRun<Run = RunResult> {
 export interface Search<Run = RunResult> extends SearchTotals {
   /** In the order in which they were found, with known ones last. */
   readonly failures: readonly DistinctFailure<Run>[];
+  /** The first trials without a verdict. */
+  readonly undecided?: readonly Run[];
 }
 
-export interface DistinctFailure<Run = RunResult> {
-  readonly anomaly: string;
+export interface DistinctFailure<Run = RunResult> extends FailureName {
   /** The number of trials that had it. */
   readonly trials: number;
   /** The real time from the start of the search to the end of `run`. */
@@ -136,6 +143,8 @@ export interface DistinctFailure<Run = RunResult> {
   /** The first trial that had it. */
   readonly run: Run;
   readonly shrunk?: ShrunkRun<Run>;
+  /** Further trials that had it after other moves, and so perhaps for another reason. */
+  readonly others?: readonly Run[];
 }
 
 /** Of the `of` runs that were forked at `at`, `failed` ended in the same anomaly. */
@@ -206,6 +215,8 @@ export interface Verified<Run = RunResult> extends RunTotals {
   readonly leastServed?: number;
   /** The worst value of each measurement in any run. */
   readonly measurements?: readonly WorstValue[];
+  /** The exemptions of all runs together. */
+  readonly exemptions?: ExemptionCounts;
   /** The number of runs that reached each mark. */
   readonly marks: Readonly<Record<string, number>>;
   /** The pairs of role and fault that any run injected. */
@@ -237,7 +248,10 @@ export interface TestEvidence {
 
 /** The result of a test that must pass. If it has a buggy variant, the outcome and the totals are those of both. */
 export interface TestResult
-  extends Pick<Verified, 'violations' | 'leastServed' | 'measurements' | 'faultPairs' | 'operations' | 'faults'> {
+  extends Pick<
+    Verified,
+    'violations' | 'leastServed' | 'measurements' | 'exemptions' | 'faultPairs' | 'operations' | 'faults'
+  > {
   readonly test: Test;
   readonly outcome: Outcome;
   /** Set if the outcome is `FAIL`. */

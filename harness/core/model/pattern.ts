@@ -95,8 +95,8 @@ export interface Scenario {
    */
   readonly checkCoverage?: boolean;
   /**
-   * The services or nodes that may crash. If this is set, any other crash before the first fault is a failure. Otherwise a crash
-   * makes the run inconclusive. Default for `defineService`: its `accept.crashes`, or an empty list.
+   * The services or nodes that may crash. If this is set, any other crash is a failure if it is fatal or precedes the first fault.
+   * Otherwise a crash makes the run inconclusive. Default for `defineService`: its `accept.crashes`, or an empty list.
    */
   readonly acceptedCrashes?: readonly string[];
   /**

@@ -55,6 +55,12 @@ const firstRevisionWith = {
   nodeLimits: 5,
   /** An HTTP error such as 401 closes a driver's session, as other errors do. */
   closesRejectedSessions: 5,
+  /** The search times no outage on slow links, resets connections and spares `*.pid` files less often, and waits longer for a workload. */
+  narrowExemptions: 5,
+  /** Each test of a service with `survives` reads the missing writes again, also those of registers. */
+  keptWrites: 5,
+  /** The search cuts the power at crash sites without `repairsTornWrites` too. */
+  powerAtSites: 5,
 };
 
 export const runsWith = (change: keyof typeof firstRevisionWith, { revision = 0 }: HistoryHeader): boolean =>

@@ -245,6 +245,7 @@ export interface NodeEvent {
   readonly kind: 'started' | 'stopped' | 'killed' | 'power-cut' | 'paused' | 'resumed' | 'crashed' | 'note';
   /** For a note: its name, such as `leader` or `breaker`. For a crash: the error. */
   readonly name?: string;
+  /** For the crash of a program: its `exitCode`, or `restartedAfterCode` if its restart policy starts it again. */
   readonly data?: Json;
 }
 
@@ -270,7 +271,7 @@ export const noRecoveryNote = 'no-recovery';
 export type NoRecovery = { readonly nodes: readonly NodeId[]; readonly waited: Nanos } & (
   | (Requests & { readonly attempts: number; readonly error: string })
   | { readonly work: string }
-  | { readonly down: string }
+  | { readonly down: string; readonly signature?: string }
 );
 
 /** The operations of one action, or only those on one key or one route. */

@@ -1,6 +1,9 @@
 /** Checkers and their verdicts. A verdict has three values, as in Jepsen; `unknown` never counts as a pass. */
+
+import type { ExemptionCounts } from '../exemptions/exemptions.ts';
 import { defined } from '../util/defined.ts';
 import { boundedAnomalies, boundedText } from './bounded.ts';
+import type { StepControls } from './steps.ts';
 import type { History, HistoryHeader, Json, Nanos, Operation } from './types.ts';
 
 export type Validity = 'valid' | 'unknown' | 'invalid';
@@ -39,6 +42,8 @@ export interface Anomaly {
   readonly point?: string;
   /** Names its cause in the same way in every run, for `knownFailures`. */
   readonly id?: string;
+  /** For the exit of a node: a hash of its explanation, without what varies from run to run. It tells the failures of a search apart. */
+  readonly signature?: string;
   /** The steps that bring it about, as lines for a person. The first line is their title. */
   readonly reproduction?: readonly string[];
   /** The number of the episode in which it happened, if the history was generated. `replay --episode` takes it. */
@@ -106,6 +111,8 @@ export interface Verdict {
   readonly mayBeStall?: true;
   /** What the run left out, as clauses. A pass is then partial. */
   readonly untested?: readonly string[];
+  /** How often the checker did not report something because of an exemption. */
+  readonly exemptions?: ExemptionCounts;
   /** The summary is a measurement and is printed with every result. */
   readonly measured?: true;
   /** The stages of a failure that develops in steps. The report draws them. */
@@ -153,6 +160,8 @@ export interface Checker {
   check(history: History): Verdict;
   /** Starts checking while the run is in progress. Omit it if the checker needs the whole history. */
   watch?(header: HistoryHeader): Watch | undefined;
+  /** Sends further reads in the recovery phase of a service, such as of a write that a slow replica still lacks. */
+  readAgain?(controls: StepControls): Promise<void>;
 }
 
 /**
@@ -217,7 +226,7 @@ export const untestedOf = (verdicts: readonly Verdict[] = []): readonly string[]
   verdicts.flatMap(({ untested }) => untested ?? []);
 
 /** These checks of a contract abstain when all is well, so that they alone cannot make a run pass. */
-const auxiliaryCheckers = ['results', 'unpromised'];
+const auxiliaryCheckers = ['results', 'unpromised', 'outage'];
 
 /** One sentence per skipped checker, without a full stop. */
 export const abstentionsOf = (verdicts: readonly Verdict[]): readonly string[] =>

@@ -37,7 +37,17 @@ export interface Fork {
   readonly salt: number;
 }
 
-export interface WorldOptions {
+/** Is told of each event of a simulated program before it runs, with its number. It may end the run by throwing. */
+export type EventWatch = (node: NodeId, number: number, run: Pick<World, 'now'> & Pick<Recorder, 'soFar'>) => void;
+
+/** Lets a trial observe its simulated programs. Neither changes the execution. */
+export interface TrialProbes {
+  readonly watchEvents?: EventWatch;
+  /** Gets a function that returns the end of each node's output, masked. Nothing is written to a file. */
+  readonly holdLogs?: (read: () => Readonly<Record<NodeId, string>>) => void;
+}
+
+export interface WorldOptions extends TrialProbes {
   readonly target: Target;
   readonly variant: VariantSettings;
   readonly roles: Readonly<Record<NodeId, string>>;

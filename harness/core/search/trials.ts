@@ -1,5 +1,6 @@
 /** Adds up the trials of a search, and decides whether they are enough for a pass. */
-import { counted, formatCount, formatDuration } from '../measure/format.ts';
+import { mergeCaveats } from '../faults/caveats.ts';
+import { counted, formatCount, formatDuration, percent } from '../measure/format.ts';
 import type { Nanos } from '../model/types.ts';
 import type { Concern } from '../test/outcome.ts';
 import { defined } from '../util/defined.ts';
@@ -12,7 +13,7 @@ export interface TrialTotals {
   readonly inconclusive: number;
   /** The reason of the first inconclusive trial. */
   readonly whyInconclusive?: string;
-  /** The worst reason to believe that an inconclusive trial has hidden a violation. */
+  /** Names the first trial that may have hidden a violation. */
   readonly doubt?: Concern;
   /** The operations that succeeded in the trials with a verdict. */
   readonly successes: number;
@@ -20,6 +21,8 @@ export interface TrialTotals {
   readonly nemeses: readonly string[];
   /** What even the most complete of those trials left untested. */
   readonly untested?: readonly string[];
+  /** The caveats of any trial, which no other trial makes up for. */
+  readonly caveats?: readonly string[];
   /** The length of all histories, on their own clocks. */
   readonly simulated: Nanos;
   readonly coverage: SearchCoverage;
@@ -28,8 +31,8 @@ export interface TrialTotals {
 export interface SearchTotals extends TrialTotals {
   /** The real time of the trials, without shrinking. */
   readonly milliseconds: number;
-  /** What a pass needs at least. */
-  readonly needs: { readonly successes: number; readonly fault: boolean };
+  /** What a pass needs at least. `share` is that of the operations that succeed. */
+  readonly needs: { readonly successes: number; readonly fault: boolean; readonly share?: number };
   /** Set if the trials played the steps of a stored run, which had these nemeses. */
   readonly storedNemeses?: readonly string[];
 }
@@ -46,7 +49,7 @@ export const noTrials: TrialTotals = {
 
 export function addTrials(a: TrialTotals, b: TrialTotals): TrialTotals {
   const [untested] = [a.untested, b.untested].filter((gaps) => gaps !== undefined).sort((x, y) => x.length - y.length);
-  const doubt = [a.doubt, b.doubt].find((one) => one?.kind === 'no-evidence') ?? a.doubt ?? b.doubt;
+  const caveats = mergeCaveats([...(a.caveats ?? []), ...(b.caveats ?? [])]);
   return {
     trials: a.trials + b.trials,
     failed: a.failed + b.failed,
@@ -55,30 +58,35 @@ export function addTrials(a: TrialTotals, b: TrialTotals): TrialTotals {
     nemeses: [...new Set([...a.nemeses, ...b.nemeses])].sort(),
     simulated: a.simulated + b.simulated,
     coverage: addCoverage(a.coverage, b.coverage),
-    ...defined({ whyInconclusive: a.whyInconclusive ?? b.whyInconclusive, doubt, untested }),
+    ...defined({ whyInconclusive: a.whyInconclusive ?? b.whyInconclusive, doubt: a.doubt ?? b.doubt, untested }),
+    ...(caveats.length > 0 && { caveats }),
   };
 }
 
 /** Lists what keeps a search without a new violation from being a plain pass. */
 export function concernsOfSearch(search: SearchTotals): Concern[] {
-  const { coverage, nemeses, storedNemeses, doubt, untested = [] } = search;
+  const { coverage, nemeses, storedNemeses, untested = [], caveats = [] } = search;
   const lack = whyNoEvidence(search);
   if (lack !== undefined) return [{ kind: 'no-evidence', because: lack }];
   // Stored steps need to cover only what they covered before.
   const missed =
     storedNemeses?.filter((name) => !nemeses.includes(name)).map((name) => `${name} was never injected`) ??
     missedGoals(coverage);
-  const gaps = [...missed, ...untested].map((because): Concern => ({ kind: 'not-tried', because }));
-  return doubt === undefined ? gaps : [doubt, ...gaps];
+  return [...missed, ...untested, ...caveats].map((because) => ({ kind: 'not-tried', because }));
 }
 
+/** No trial is outvoted: one without a verdict may have met the only bug. */
 function whyNoEvidence(search: SearchTotals): string | undefined {
-  const { trials, inconclusive, successes, nemeses, needs } = search;
+  const { trials, inconclusive, doubt, successes, nemeses, needs, coverage } = search;
   if (trials === 0) return 'no trial was finished';
-  if (2 * inconclusive > trials) return inconclusiveText(search);
+  if (inconclusive > 0) return inconclusiveText(search);
+  if (doubt !== undefined) return doubt.because;
   if (needs.fault && nemeses.length === 0) return `no fault was injected in ${counted(trials, 'trial')}`;
-  if (successes >= needs.successes) return undefined;
-  return `only ${counted(successes, 'operation')} succeeded in ${counted(trials, 'trial')} (minimum: ${needs.successes})`;
+  const total = `only ${counted(successes, 'operation')} succeeded in ${counted(trials, 'trial')}`;
+  if (successes < needs.successes) return `${total} (minimum: ${needs.successes})`;
+  const { share = 0 } = needs;
+  const attempts = successes + (coverage.counts.operations?.['did not'] ?? 0);
+  return successes < share * attempts ? `${total} (minimum: ${percent(share)} of ${formatCount(attempts)})` : undefined;
 }
 
 const inconclusiveText = ({ inconclusive, trials, whyInconclusive }: TrialTotals): string =>

@@ -68,13 +68,13 @@ export const decideBesideKnown = ({ accepted, tests }: Finding): Decision =>
 export const hasUnacceptedDoubt = (finding: Finding): boolean => decideBesideKnown(finding).kind === 'inconclusive';
 
 /** Lists what the runs of a failed test have left open, which its outcome does not show. */
-export function concernsOfRuns({ tried, failed, inconclusive, caveats = [] }: Verified): Concern[] {
+export function concernsOfRuns({ tried, failed, inconclusive, caveats = [] }: Verified, isSearch = false): Concern[] {
   const concerns = [...failed.flatMap(concernsOfFailedRun), ...concernsOf('not-tried', caveats)];
   const hasPassed = tried > failed.length + inconclusive.length;
   if (!hasPassed && failed.every(({ earlyEnd }) => earlyEnd?.isBeforeFaults))
     concerns.push({ kind: 'no-evidence', because: 'no fault was injected before the failure cut the test short' });
   if (inconclusive.length > 0) {
-    const kind = 2 * inconclusive.length > tried ? 'no-evidence' : 'not-tried';
+    const kind = isSearch || 2 * inconclusive.length > tried ? 'no-evidence' : 'not-tried';
     concerns.push({ kind, because: `${inconclusive.length} of ${tried} runs had no verdict` });
   }
   return concerns;

@@ -23,11 +23,13 @@ export function mapRuns(finding: Finding, map: (run: RunResult) => RunResult): F
   return { ...finding, tests };
 }
 
-export const mapSearch = <From, To>(search: Search<From>, map: (run: From) => To): Search<To> => ({
+export const mapSearch = <From, To>({ undecided, ...search }: Search<From>, map: (run: From) => To): Search<To> => ({
   ...search,
-  failures: search.failures.map(({ run, shrunk, ...failure }) => ({
+  failures: search.failures.map(({ run, shrunk, others, ...failure }) => ({
     ...failure,
     run: map(run),
     ...(shrunk && { shrunk: { ...shrunk, run: map(shrunk.run) } }),
+    ...(others && { others: others.map((other) => map(other)) }),
   })),
+  ...(undecided && { undecided: undecided.map((run) => map(run)) }),
 });

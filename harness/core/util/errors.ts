@@ -59,6 +59,13 @@ export class SimulationGap extends HarnessError {
   }
 }
 
+/** A simulated node keeps time from passing, or lets it pass only very slowly. In a search, that ends only its trial. */
+export class BusyNode extends HarnessError {
+  constructor(message: string, hint: string) {
+    super({ code: 'bad-input', message, hint });
+  }
+}
+
 /** The host stalled for so long that a run was lost. */
 export class HostOverload extends HarnessError {}
 

@@ -1,6 +1,7 @@
 /** A service that exits at a point, and that nothing starts again, is a finding if it does so twice. */
 
 import { stripVTControlCharacters } from 'node:util';
+import { isFatal } from '../../core/exemptions/fatal-exits.ts';
 import { serviceOf } from '../../core/faults/topology.ts';
 import { isRestarted } from '../../core/measure/deaths.ts';
 import { truncate } from '../../core/measure/format.ts';
@@ -17,7 +18,10 @@ const maxOutputLength = 200;
 /** @param accepted the nodes and services that may exit */
 export function fatalExitIn({ exits = [] }: Execution, accepted: readonly string[] = []): NodeEvent | undefined {
   return exits.find(
-    (exit) => !isRestarted(exit) && !accepted.includes(exit.node) && !accepted.includes(serviceOf(exit.node)),
+    (exit) =>
+      (!isRestarted(exit) || isFatal(exit)) &&
+      !accepted.includes(exit.node) &&
+      !accepted.includes(serviceOf(exit.node)),
   );
 }
 
@@ -34,7 +38,7 @@ export function anomalyOfExit(point: FlowPoint, tried: Execution, exit: NodeEven
     // A service that cannot handle a lost connection exits in every step, for one cause.
     id: `node-crashed/${isRace(point) ? point.place : service}`,
     point: point.id,
-    because: `Crash: ${service} exited ${when}, and has no restart policy (from its log: ${output}).`,
+    because: `Crash: ${service} ${isRestarted(exit) ? `crashed ${when}` : `exited ${when}, and has no restart policy`} (from its log: ${output}).`,
     operations: tried.operations.map(({ index }) => index),
     ...defined({ fault: tried.injected?.fault, at: exit.at }),
     comparison: {

@@ -5,6 +5,8 @@
  * Its requests are part of the history, so the checkers also see what they return.
  */
 
+import { exemptionNote } from '../../core/exemptions/exemptions.ts';
+import { describeExit, signatureOf } from '../../core/exemptions/fatal-exits.ts';
 import { serviceOf } from '../../core/faults/topology.ts';
 import { damagedNodes, deathsOf, isRestarted, isReversible, lastChangeOf } from '../../core/measure/deaths.ts';
 import { formatDuration, truncate } from '../../core/measure/format.ts';
@@ -37,7 +39,7 @@ import { growingPause, whileIdleTimeLasts } from '../steps/idle-time.ts';
 import { noteHostStalls } from '../steps/play-steps.ts';
 import { createPatience, type Deadline, type Patience } from './patience.ts';
 
-export interface RecoveryPlan extends Pick<Scenario, 'steps' | 'acceptedCrashes'> {
+export interface RecoveryPlan extends Pick<Scenario, 'steps' | 'acceptedCrashes' | 'checkers'> {
   /** How long each node and each request may take to work again. */
   readonly limit: Nanos;
 }
@@ -75,12 +77,12 @@ const maxOutputLength = 300;
 
 /** Undefined if the run has no recovery phase. */
 export function recoveryPlanOf({ scenario, script }: RunConfig, header: HistoryHeader): RecoveryPlan | undefined {
-  const { steps, acceptedCrashes, recoverWithin: limit = 0 } = scenario;
+  const { steps, acceptedCrashes, checkers, recoverWithin: limit = 0 } = scenario;
   // Only a service that `defineService` made says which of its nodes may exit, and how long it may take.
   if (!runsWith('recoveryPhase', header) || acceptedCrashes === undefined || limit === 0) return undefined;
   if (steps === undefined && scenario.leastSuccess === 0) return undefined;
   if (script !== undefined && script.finalReads !== true) return undefined;
-  return { limit, acceptedCrashes, ...defined({ steps }) };
+  return { limit, acceptedCrashes, checkers, ...defined({ steps }) };
 }
 
 /** Never rejects because of what the service does. */
@@ -96,9 +98,11 @@ export async function playRecovery(plan: RecoveryPlan, controls: StepControls): 
     await awaitNodes(phase);
     const recovery = recover({ ...controls, failRecovery, mustServe: (...request) => mustServe(phase, ...request) });
     await whileIdleTimeLasts(controls, recovery);
+    for (const checker of plan.checkers) await checker.readAgain?.(controls);
     requireNoExit(phase);
   } catch (error) {
     if (error instanceof StaysBroken) controls.note(noRecoveryNote, error.failure);
+    if (error instanceof LegalRefusal) controls.note(exemptionNote, 'refusal-after-damage');
     outcome = outcomeOf(error);
   } finally {
     patience.stop();
@@ -200,9 +204,9 @@ function requireNoExit(phase: Phase): void {
   for (const node of cluster.nodes) {
     const exit = finalExitOf(soFar(), node);
     if (exit === undefined || !mustRun(phase, node)) continue;
-    const output = truncate(exit.name ?? 'no output', maxOutputLength);
+    const output = truncate(describeExit(exit), maxOutputLength);
     const down = `exited at ${formatDuration(exit.at)}, and has no restart policy that starts it again (${output})`;
-    failRecovery({ nodes: [node], waited: 0, down });
+    failRecovery({ nodes: [node], waited: 0, down, signature: signatureOf(exit) });
   }
 }
 
@@ -219,9 +223,9 @@ function mustRun({ controls, mayRefuse, mayStayDown, acceptedCrashes = [] }: Pha
   if (acceptedCrashes.includes(node) || acceptedCrashes.includes(serviceOf(node))) return false;
   // This is reported as `node-crashed`.
   if (exit.at < firstFaultAt(history)) return false;
+  const death = deathsOf(history).find(({ event }) => event === exit);
   // An injected error, such as a full disk, may end a process just after the heal has restarted the others.
-  const cause = deathsOf(history).find(({ event }) => event === exit)?.fault;
-  return !isReversible(cause?.mayKill ?? []);
+  return death?.exemption !== 'removed-member' && !isReversible(death?.fault?.mayKill ?? []);
 }
 
 const pauseAfter = (attempts: number): Nanos => Math.min(longestPause, attempts * firstPause);

@@ -1,3 +1,10 @@
+import {
+  addExemptions,
+  countExemptions,
+  type ExemptionCounts,
+  notedExemptions,
+} from '../../core/exemptions/exemptions.ts';
+import { exemptionsOfExits } from '../../core/exemptions/exits.ts';
 import { withCaveats } from '../../core/faults/caveats.ts';
 import {
   describeMalfunction,
@@ -50,7 +57,7 @@ export function check(
   const decisive = config.driver === undefined ? history : checkedPart(history);
   const checked = checkHistory(decisive, checkers, config);
 
-  const problems = [...inconclusiveReasons, ...crashesOf(decisive, scenario), ...cleanupErrors];
+  const problems = [...inconclusiveReasons, ...crashesOf(decisive, crashPolicyOf(config)), ...cleanupErrors];
   const malfunction = firstMalfunction(decisive);
   if (malfunction !== undefined) problems.unshift(describeMalfunction(malfunction));
   const unsimulated = describeUnsimulated(decisive);
@@ -80,6 +87,7 @@ export function check(
     doubts: warnings,
     ...defined({ vacuous, stoppedAt, hash, sabotaged, served: successShare(history) }),
     ...defined({ earlyEnd, continuation: config.changed?.continuation }),
+    ...defined({ exemptions: exemptionsIn(decisive, checked.verdicts, config) }),
     ...(trail.length === 0 ? {} : { marks: [...new Set(trail)].sort() }),
     ...(world === 'sim' && !isSystem(target) ? { faultPairs: faultPairsOf(history, roles) } : {}),
   };
@@ -89,14 +97,15 @@ export function check(
 function checkHistory(
   history: History,
   checkers: readonly Checker[],
-  { target, scenario, test, driver, logs }: RunConfig,
+  config: RunConfig,
 ): Pick<RunResult, 'verdicts' | 'anomalies' | 'signal'> {
+  const { target, scenario, test, driver, logs } = config;
   let mistake: HarnessError | undefined;
   const verdicts = excludingMalfunction(history, (part) => [
     // A driver says by itself why it has sent nothing.
     ...(driver !== undefined && part.operations.length === 0
-      ? crashVerdicts(part, scenario)
-      : servingVerdicts(part, isSystem(target), scenario)),
+      ? crashVerdicts(part, crashPolicyOf(config))
+      : servingVerdicts(part, isSystem(target), crashPolicyOf(config))),
     ...checkers.map((checker): Verdict => {
       try {
         return checker.check(part);
@@ -116,6 +125,19 @@ function checkHistory(
     anomalies: [...names].sort(),
     ...defined({ signal }),
   };
+}
+
+const crashPolicyOf = ({ scenario, driver }: RunConfig) => ({ ...scenario, triesPoints: driver !== undefined });
+
+function exemptionsIn(
+  history: History,
+  verdicts: readonly Verdict[],
+  { scenario }: RunConfig,
+): ExemptionCounts | undefined {
+  // Only a user's service has this list.
+  if (scenario.acceptedCrashes === undefined) return undefined;
+  const uses = [...exemptionsOfExits(history, scenario), ...notedExemptions(history)];
+  return addExemptions([countExemptions(uses), ...verdicts.map(({ exemptions }) => exemptions)]);
 }
 
 /** Why no fault had an effect, and what else the run failed to test. */

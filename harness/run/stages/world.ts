@@ -23,6 +23,7 @@ export async function startWorld({ config, secrets, roles, header, recorder }: P
     hasHostClocks: skipsIdleTime(scenario, header),
     ...defined({ fork: config.fork, signal: config.signal, logs: config.logs, stalls: header.stalls }),
     ...defined({ rules: scenario.rules, secrets, laterNemeses: scenario.steps?.nemeses }),
+    ...defined({ watchEvents: config.watchEvents, holdLogs: config.holdLogs }),
     // It injects no nemesis, but its stubs must record their requests as under steps.
     ...(config.test?.explore?.tracesStore && { tracesStore: true, laterNemeses: [] }),
   });

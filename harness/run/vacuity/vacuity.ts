@@ -18,13 +18,13 @@ import { coreFault, type History, substitutionNote } from '../../core/model/type
 import { measured, valid as passed, together, type Verdict } from '../../core/model/verdict.ts';
 import { defined } from '../../core/util/defined.ts';
 import { HarnessError } from '../../core/util/errors.ts';
-import { crashVerdicts } from '../crashes.ts';
+import { type CrashPolicy, crashVerdicts } from '../crashes.ts';
 
 /** Runs the checks that apply to every run. A pass says nothing about the target, so it is omitted. */
 export function servingVerdicts(
   history: History,
   ownSockets: boolean,
-  scenario: Pick<Scenario, 'leastSuccess' | 'acceptedCrashes' | 'steps'> = {},
+  scenario: CrashPolicy & Pick<Scenario, 'leastSuccess'> = {},
 ): readonly Verdict[] {
   const options = {
     ownSockets,

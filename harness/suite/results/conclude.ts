@@ -102,7 +102,8 @@ function* problems(test: Test, runs: Runs, circumstances: Circumstances): Iterab
   }
   if (interrupted) yield { outcome: 'INCONCLUSIVE', because: 'interrupted before all seeds were tried' };
   if (missing !== undefined) yield { outcome: 'INCONCLUSIVE', because: `not all seeds were tried: ${missing}` };
-  const blocking = blockingRuns(runs);
+  // A run of the search that gave up may have met a rare bug, so other seeds do not outvote it.
+  const blocking = test.scenario?.steps?.hasEpisodes ? runs.inconclusive : blockingRuns(runs);
   const [inconclusive] = blocking;
   if (inconclusive !== undefined) {
     const subject = isPaired(test) ? `${subjectOf(test)}was ` : '';

@@ -1,5 +1,6 @@
 /** Adds up the runs of a test: within a batch, across batches and across shards. */
 
+import { addExemptions } from '../../core/exemptions/exemptions.ts';
 import { caveatsOf, mergeCaveats } from '../../core/faults/caveats.ts';
 import { storedRoundsOf } from '../../core/measure/episodes.ts';
 import {
@@ -58,7 +59,7 @@ export const addSearches = (a: Searched, b: Searched): Searched => ({
 
 /** Summarizes one run of a test that must pass. */
 export function verifiedOf(run: RunResult): Verified {
-  const { valid, signal, operations, faults, served, marks = [], faultPairs } = run;
+  const { valid, signal, operations, faults, served, marks = [], faultPairs, exemptions } = run;
   return {
     tried: 1,
     operations,
@@ -68,7 +69,7 @@ export function verifiedOf(run: RunResult): Verified {
     alarmed: valid === 'valid' && signal !== undefined ? [run] : [],
     ...(valid === 'valid' ? defined({ leastServed: served }) : {}),
     marks: Object.fromEntries(marks.map((mark) => [mark, 1])),
-    ...defined({ faultPairs }),
+    ...defined({ faultPairs, exemptions }),
     ...worstOf(measurementsOf(run)),
     ...addedUp(valid === 'invalid' ? violationsIn(run) : []),
     ...withAll(caveatsOf(run.verdicts)),
@@ -120,6 +121,7 @@ export function addVerified(a: Verified, b: Verified, baseSeed?: number): Verifi
     inconclusive: join('inconclusive'),
     alarmed: join('alarmed'),
     ...defined({ leastServed: leastServed([a.leastServed, b.leastServed]) }),
+    ...defined({ exemptions: addExemptions([a.exemptions, b.exemptions]) }),
     ...worstOf([...(a.measurements ?? []), ...(b.measurements ?? [])]),
     ...addedUp([...(a.violations ?? []), ...(b.violations ?? [])]),
     ...withAll([...(a.caveats ?? []), ...(b.caveats ?? [])]),

@@ -65,8 +65,10 @@ export function resultOf(runs: TestRuns, context: TestContext): TestResult {
     failedSeeds: all.failed.map(({ seed }) => seed),
     ...(others.length > 0 && { otherAnomalies: others }),
     ...(otherCaveats.length > 0 && { otherCaveats }),
-    ...defined({ violations: all.violations, known }),
-    ...(mayBeKnown && { concerns: search ? concernsOfSearch(search) : concernsOfRuns(all) }),
+    ...defined({ violations: all.violations, exemptions: all.exemptions, known }),
+    ...(mayBeKnown && {
+      concerns: search ? concernsOfSearch(search) : concernsOfRuns(all, test.scenario.steps?.hasEpisodes),
+    }),
     inconclusive: search?.inconclusive ?? all.inconclusive.length,
     ...defined({ leastServed: verified.leastServed, faultPairs: verified.faultPairs, measurements: all.measurements }),
     operations: searched.operations + all.operations,

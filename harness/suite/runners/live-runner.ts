@@ -31,6 +31,8 @@ export interface LiveOptions extends ExamineOptions {
   readonly world: WorldKind;
   /** How often each seed of a test that must pass is run. */
   readonly repeat: number;
+  /** See `RunConfig.followsVerdict`. */
+  readonly followsVerdict?: boolean;
 }
 
 export function createLiveRunner(options: LiveOptions): SearchingRunner {
@@ -155,7 +157,7 @@ export async function runLive(options: LiveOptions, { seed, schedule }: Planned,
       signal,
       heartbeat: (text) => options.heartbeat(`${runLabel(options, seed)}: ${text}`),
       stopEarly: overrides.stopEarly ?? false,
-      ...defined({ createWorld, schedule }),
+      ...defined({ createWorld, schedule, followsVerdict: options.followsVerdict }),
       messages: world === 'process',
       ...output,
     }),

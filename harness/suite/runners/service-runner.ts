@@ -3,7 +3,8 @@
  * each seed is a task of its own, and the order matters: all tests run their first seed, then failures are shrunk, and then the
  * other seeds run. A failure is announced as soon as it is found.
  *
- * Every failure that the report shows, and one in ten of the other runs, is executed twice. The two hashes must match.
+ * Every failure that the report shows, and one in ten of the other runs, is executed twice. The two hashes must match, but a
+ * violation counts even if they do not.
  */
 
 import { lineageOf } from '../../core/codec/header.ts';
@@ -13,14 +14,14 @@ import type { RunResult, ShrunkRun, Verified } from '../../core/model/finding.ts
 import type { Target } from '../../core/model/target.ts';
 import type { Continuation } from '../../core/model/types.ts';
 import { failuresIn } from '../../core/search/failures.ts';
-import { relevantNames, unacceptedIn } from '../../core/test/known.ts';
+import { firstUnaccepted, relevantNames, unacceptedIn } from '../../core/test/known.ts';
 import { mustPass } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
 import { seedText } from '../../core/util/random.ts';
 import { seedOf } from '../../run/run-config.ts';
 import type { SearchingRunner } from '../examine.ts';
 import { gapsOf, withInterval } from '../results/progress.ts';
-import { addVerified, compact, sumVerified, verifiedOf, violationOf, withoutFiles } from '../results/runs.ts';
+import { addVerified, compact, sumVerified, verifiedOf, withoutFiles } from '../results/runs.ts';
 import { shrinkBySteps } from '../shrink/by-steps.ts';
 import type { Pool } from '../workers/pool.ts';
 import { createTurns, type Turns } from '../workers/turns.ts';
@@ -75,14 +76,18 @@ export function createServiceRunners(pool: Pool, policy: Policy): (options: SimO
 /** @param position the number of the test in the suite, so that different tests repeat different seeds */
 function createRunner(shared: Shared, session: Session, position: number): SearchingRunner {
   const { test, baseSeed, share, errors } = session.options;
+  /** The failed runs that have not been recorded, with their histories. */
+  const failedRuns = new Map<number, RunResult>();
   return {
     search: () => search(session),
-    verify: () => verify(shared, session, position),
+    verify: () => verify(shared, session, position, failedRuns),
     async record(run) {
       if (errors.length > 0) return undefined;
-      const expected = defined({ hash: run.hash, summary: violationOf(run) });
-      if (run.continuation !== undefined) return record(continuing(session, run.continuation), run, expected);
-      if (session.kept?.seed !== run.seed) session.kept = await record(session, run, expected);
+      const { hash, seed, continuation } = run;
+      if (continuation !== undefined) return record(continuing(session, continuation), run, defined({ hash }));
+      const failed = failedRuns.get(seed);
+      const expected = defined({ hash, first: failed && { run: failed } });
+      if (session.kept?.seed !== seed) session.kept = await record(session, run, expected);
       return session.kept;
     },
     async sample({ seed } = { seed: seedOf(baseSeed, 0) }) {
@@ -91,7 +96,8 @@ function createRunner(shared: Shared, session: Session, position: number): Searc
       return session.kept?.seed === seed ? session.kept : record(session, { seed });
     },
     resolve: (plan) => record(session, plan, { name: 'resolved' }),
-    shrink(failure) {
+    async shrink(failure) {
+      if (failure.unrepeatable !== undefined) return undefined;
       if (storedRoundsOf(failure.history) !== undefined) return shrinkNewFailure(session, failure);
       return mustPass(test) ? shrinkUnlessKnown(shared, session, failure) : shrinkRun(shared, session, session.kept);
     },
@@ -100,9 +106,11 @@ function createRunner(shared: Shared, session: Session, position: number): Searc
 
 async function shrinkNewFailure(session: Session, failure: RunResult): Promise<ShrunkRun | undefined> {
   const { known } = session.options;
-  const [anomaly] = failuresIn(failure.verdicts, known);
-  if (anomaly === undefined || unacceptedIn(failure, known).length === 0) return undefined;
-  return failure.history && shrinkBySteps(session, failure.history, { anomaly, name: 'shrunk', isThorough: false });
+  const [first] = failuresIn(failure.verdicts, known);
+  if (first === undefined || unacceptedIn(failure, known).length === 0) return undefined;
+  return (
+    failure.history && shrinkBySteps(session, failure.history, { failure: first, name: 'shrunk', isThorough: false })
+  );
 }
 
 const continuing = ({ pool, options }: Session, continuation: Continuation): Session =>
@@ -161,10 +169,20 @@ async function shrinkRun(
   return shrink(session, { seed: original.seed, original, ...defined({ known }), ...shrinkLimits }, inTurn);
 }
 
+/** Keeps the run that the report would show: the one with the first seed, unless only another has a new violation. */
+function keepFailure(failedRuns: Map<number, RunResult>, run: RunResult, { baseSeed, known }: SimOptions): void {
+  const position = ({ seed }: RunResult): number => (seed - baseSeed) >>> 0;
+  const candidates = [...failedRuns.values(), run].sort((a, b) => position(a) - position(b));
+  const shown = firstUnaccepted(candidates, known) ?? run;
+  failedRuns.clear();
+  failedRuns.set(shown.seed, shown);
+}
+
 async function verify(
   { pool, turns, stopAtFailure, failed }: Shared,
   session: Session,
   position: number,
+  failedRuns: Map<number, RunResult>,
 ): Promise<Verified> {
   const { target, test, baseSeed, share, tick, announce } = session.options;
   let { verified: total, done } = session.options.progress();
@@ -181,7 +199,10 @@ async function verify(
         { kind: 'verify', ...session.base, seeds: [seed], twice: twice ? [seed] : [] },
         pool,
       );
-      return result?.kind === 'verify' ? result : undefined;
+      if (result?.kind !== 'verify') return undefined;
+      const { kept, ...runs } = result;
+      if (kept !== undefined) keepFailure(failedRuns, kept, session.options);
+      return runs;
     }
     // The report shows the first seed unless another one fails, so it is stored at once.
     session.kept = await record(session, { seed }, { twice, name: `fixed.${seedText(seed)}` }, pool);

@@ -16,6 +16,7 @@ import { isSeedEnough } from '../results/runs.ts';
 import type { Mutator } from '../search/corpus.ts';
 import type { Pool } from '../workers/pool.ts';
 import type { CrashResult, Planned, RecordTask, ShrinkTask, Task, TaskBase, TaskResult } from '../workers/task.ts';
+import { asUnrepeatable, describeUnrepeatable, type Execution, removeLogs, writeLogs } from './first-execution.ts';
 
 export interface SimOptions extends ExamineOptions {
   /** Also tries a few crash points of a test that must pass (`crash-trials.ts`). */
@@ -115,7 +116,9 @@ export function saveProgress({ options, base }: Session, update: Partial<TestPro
   });
 }
 
-interface RecordOptions extends Pick<RecordTask, 'hash' | 'summary' | 'twice' | 'brief'> {
+interface RecordOptions extends Pick<RecordTask, 'hash' | 'twice' | 'brief'> {
+  /** The execution with that hash, if it has failed. It is stored if this one differs. */
+  readonly first?: Execution;
   /** The last part of the file name. Default: the variant. */
   readonly name?: string;
 }
@@ -124,14 +127,39 @@ interface RecordOptions extends Pick<RecordTask, 'hash' | 'summary' | 'twice' | 
 export async function record(
   session: Session<TaskOptions>,
   { seed, schedule }: Planned,
-  { name = session.base.variant, ...options }: RecordOptions = {},
+  { name = session.base.variant, first, ...options }: RecordOptions = {},
   pool = session.pool,
 ): Promise<RunResult | undefined> {
+  const { target, pattern, test, store } = session.options;
+  if (!canContinue(session)) return first && saveFirstExecution(session, first, name);
+  if (first !== undefined) removeLogs(store, historyName(pattern, test, name));
   const task = { ...session.base, ...options, seed, ...defined({ schedule }), ...logsOf(session, name) };
-  const result = await attempt(session, { kind: 'record', ...task }, pool);
-  if (result?.kind !== 'record') return undefined;
-  if (result.differs !== undefined) noteError(session, { seed, message: result.differs, isRepeatable: true });
-  return save(session, result.run, name, result.lines);
+  // An error in the repetition of a failure shows only that the run does not repeat.
+  const own = first === undefined ? session : { ...session, options: { ...session.options, errors: [] } };
+  const result = await attempt(own, { kind: 'record', ...task }, pool);
+  const unrepeatable = (failed: Execution, difference: string | undefined): RunResult =>
+    saveFirstExecution(session, difference ? { ...failed, run: asUnrepeatable(failed.run, difference) } : failed, name);
+  if (result?.kind !== 'record') return first && unrepeatable(first, own.options.errors[0]?.message);
+  const { run, lines, differs, failedAgain } = result;
+  if (differs === undefined) return save(session, run, name, { lines });
+  if (!isSystem(target)) {
+    noteError(session, { seed, message: differs, isRepeatable: true });
+    return save(session, run, name, { lines });
+  }
+  if (first !== undefined) return unrepeatable(first, differs);
+  if (failedAgain !== undefined) return unrepeatable({ run: failedAgain }, differs);
+  if (run.valid === 'invalid') return save(session, asUnrepeatable(run, differs), name, { lines });
+  noteError(session, { seed, message: describeUnrepeatable(differs) });
+  return undefined;
+}
+
+/** Stores an execution that was not recorded, in place of any other under that name. */
+export function saveFirstExecution(session: Session<TaskOptions>, { run, logs }: Execution, name: string): RunResult {
+  const { pattern, test, store } = session.options;
+  const file = historyName(pattern, test, name);
+  removeLogs(store, file);
+  writeLogs(store, file, logs);
+  return save(session, run, name, { isUrgent: true });
 }
 
 /** Only the programs of a service print anything. */
@@ -145,13 +173,13 @@ export function save(
   { options }: Session<TaskOptions>,
   run: RunResult,
   name: string,
-  lines?: readonly string[],
+  { lines, isUrgent }: { readonly lines?: readonly string[] | undefined; readonly isUrgent?: true } = {},
 ): RunResult {
   const { target, pattern, test, store } = options;
   const { history } = run;
   assert(history !== undefined, 'a recorded run has a history');
   const file = historyName(pattern, test, name);
-  store.saveHistory(file, lines ?? { [Symbol.iterator]: () => linesOf(history) });
+  store.saveHistory(file, lines ?? { [Symbol.iterator]: () => linesOf(history) }, isUrgent);
   const logs = !isSystem(target) ? {} : listLogs(store.folder, file, history.header.nodes);
   return { ...run, file, ...logs, ...(isSeedEnough(run) ? {} : { replayFile: join(store.folder, file) }) };
 }
@@ -164,6 +192,6 @@ export async function shrink(session: Session, task: ShrinkTask, pool = session.
     pool,
   );
   if (result?.kind !== 'shrink' || result.shrunk === undefined) return undefined;
-  const run = save(session, result.shrunk.run, 'shrunk', result.lines);
+  const run = save(session, result.shrunk.run, 'shrunk', { lines: result.lines });
   return { ...result.shrunk, run: { ...run, replayFile: join(session.options.store.folder, run.file as string) } };
 }

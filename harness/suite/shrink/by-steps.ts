@@ -4,7 +4,7 @@ import { counted, formatDuration } from '../../core/measure/format.ts';
 import { injectedFaults } from '../../core/measure/phases.ts';
 import type { Overrides, RunResult, ShrunkRun } from '../../core/model/finding.ts';
 import type { History } from '../../core/model/types.ts';
-import { showsFailure } from '../../core/search/failures.ts';
+import { type FailureName, showsFailure } from '../../core/search/failures.ts';
 import type { Round } from '../../core/search/round.ts';
 import { unacceptedIn } from '../../core/test/known.ts';
 import { defined } from '../../core/util/defined.ts';
@@ -13,7 +13,7 @@ import { countSteps } from './round-edits.ts';
 import { type Failing, shrinkRounds } from './rounds.ts';
 
 interface Request {
-  readonly anomaly: string;
+  readonly failure: FailureName;
   /** The last part of the file name. */
   readonly name: string;
   readonly isThorough: boolean;
@@ -26,7 +26,7 @@ const defaultLimitMs = 90_000;
 export async function shrinkBySteps(
   session: Session<TaskOptions>,
   history: History,
-  { anomaly, name, isThorough, limitMs = defaultLimitMs }: Request,
+  { failure, name, isThorough, limitMs = defaultLimitMs }: Request,
 ): Promise<ShrunkRun | undefined> {
   const stored = storedRoundsOf(history);
   if (stored === undefined) return undefined;
@@ -48,7 +48,9 @@ export async function shrinkBySteps(
     const result = await pool.run({ kind: 'trial', ...task }).catch(() => undefined);
     if (result?.kind !== 'trial') return undefined;
     const { run } = result;
-    if (!unacceptedIn(run, known).some((found) => showsFailure(found, anomaly))) return undefined;
+    // A run that was stopped cannot be recorded.
+    if (run.hash === undefined) return undefined;
+    if (!unacceptedIn(run, known).some((found) => showsFailure(found, failure))) return undefined;
     return { run, seed, operations: run.operations, rounds: storedRoundsOf(run.history) ?? rounds };
   }
   const original = { rounds: stored, seed: history.header.seed, operations: history.operations.length };
@@ -59,14 +61,14 @@ export async function shrinkBySteps(
     hasTime: () => leftMs() > 0 && canContinue(session),
     progress({ rounds, operations }) {
       const size = `${counted(countSteps(rounds), 'step')} and ${counted(operations, 'operation')}`;
-      options.searching(`shrinking ${anomaly}, at most ${formatDuration(leftMs() * 1e6)} left: ${size}`);
+      options.searching(`shrinking ${failure.anomaly}, at most ${formatDuration(leftMs() * 1e6)} left: ${size}`);
     },
   });
   if (smallest === undefined) return undefined;
 
   const own = createSession<TaskOptions>(pool, { ...options, overrides: playing(smallest.rounds), errors: [] });
   const withLogs = await record(own, smallest, { name, ...defined({ hash: smallest.run.hash }) });
-  if (own.options.errors.length > 0) return undefined;
+  if (own.options.errors.length > 0 || withLogs?.unrepeatable !== undefined) return undefined;
   const { length: size } = history.header.nodes;
   return {
     run: withLogs ?? save(own, smallest.run, name),

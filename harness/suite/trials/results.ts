@@ -1,6 +1,8 @@
 /** Adds up searches, and derives their outcome. */
+
 import { counted, formatCount } from '../../core/measure/format.ts';
 import type { DistinctFailure, KnownViolation, RunResult, Search } from '../../core/model/finding.ts';
+import { keyOfFailure } from '../../core/search/failures.ts';
 import { addTrials, concernsOfSearch, describeSearch, noTrials } from '../../core/search/trials.ts';
 import { decide } from '../../core/test/decide.ts';
 import { unacceptedIn } from '../../core/test/known.ts';
@@ -9,20 +11,42 @@ import { groupsOf } from '../../core/util/groups.ts';
 import { seedText } from '../../core/util/random.ts';
 import { type Circumstances, type Conclusion, idOf, outcomeOfError, worstOf } from '../results/conclude.ts';
 
-/**
- * Merges failures with the same anomaly: keeps a shrunk one or else the earliest, and adds up their trials. Known
- * failures come last, and are never merged with new ones.
- */
-export function distinctAmong(
-  failures: readonly DistinctFailure[],
-  known: readonly KnownViolation[] | undefined,
-): DistinctFailure[] {
-  const isKnown = ({ run }: DistinctFailure): number => Number(unacceptedIn(run, known).length === 0);
-  const sorted = failures.toSorted((a, b) => isKnown(a) - isKnown(b) || a.foundAfterMs - b.foundAfterMs);
-  return groupsOf(sorted, (failure) => `${failure.anomaly} ${isKnown(failure)}`).map((same) => ({
-    ...(same.find(({ shrunk }) => shrunk !== undefined) ?? same[0]),
-    trials: same.reduce((sum, { trials }) => sum + trials, 0),
-  }));
+/** How many further trials of a failure are stored, and how many trials without a verdict. */
+export const maxOtherTrials = 4;
+export const maxUndecided = 10;
+/** The last output of a node may differ each time, so further crashes count as one failure. */
+const maxSignatures = 10;
+
+type Known = readonly KnownViolation[] | undefined;
+
+const isKnown = ({ run }: DistinctFailure, known: Known): number => Number(unacceptedIn(run, known).length === 0);
+
+/** Finds the earlier failure that this one repeats. A known failure is never the same as a new one. */
+export function sameFailureAs(
+  failure: DistinctFailure,
+  earlier: readonly DistinctFailure[],
+  known: Known,
+): DistinctFailure | undefined {
+  const alike = earlier.filter((one) => isKnown(one, known) === isKnown(failure, known));
+  const crashes = alike.filter(({ signature }) => signature !== undefined);
+  const isOneTooMany = failure.signature !== undefined && crashes.length >= maxSignatures;
+  return (
+    alike.find((one) => keyOfFailure(one) === keyOfFailure(failure)) ?? (isOneTooMany ? crashes.at(-1) : undefined)
+  );
+}
+
+/** Merges equal failures: keeps a shrunk one or else the earliest, and adds up their trials. Known failures come last. */
+export function distinctAmong(failures: readonly DistinctFailure[], known: Known): DistinctFailure[] {
+  const sorted = failures.toSorted((a, b) => isKnown(a, known) - isKnown(b, known) || a.foundAfterMs - b.foundAfterMs);
+  return groupsOf(sorted, (failure) => `${keyOfFailure(failure)} ${isKnown(failure, known)}`).map((same) => {
+    const shown = same.find(({ shrunk }) => shrunk !== undefined) ?? same[0];
+    const others = same.flatMap(({ run, others: own = [] }) => (run === shown.run ? own : [run, ...own]));
+    return {
+      ...shown,
+      trials: same.reduce((sum, { trials }) => sum + trials, 0),
+      ...(others.length > 0 && { others: others.slice(0, maxOtherTrials) }),
+    };
+  });
 }
 
 /** Adds up the searches of shards. Undefined if there are none. */
@@ -33,11 +57,13 @@ export function mergeSearches(
   const [first] = searches;
   if (first === undefined) return undefined;
   const failures = searches.flatMap((search) => search.failures);
+  const undecided = searches.flatMap((search) => search.undecided ?? []).slice(0, maxUndecided);
   return {
     ...first,
     ...searches.reduce(addTrials, noTrials),
     milliseconds: Math.max(...searches.map(({ milliseconds }) => milliseconds)),
     failures: distinctAmong(failures, known),
+    ...(undecided.length > 0 && { undecided }),
   };
 }
 
@@ -58,12 +84,18 @@ export function concludeSearch(
     problems.push({ outcome: outcomeOfError(error), because: `${error.message}${hint}` });
   }
   if (search.failed > 0) {
-    const counts = search.failures.map(({ anomaly, trials }) => `${formatCount(trials)} with ${anomaly}`);
+    const counts = search.failures.map(({ anomaly, trials }, position) => {
+      const isRepeated = search.failures.slice(0, position).some((earlier) => earlier.anomaly === anomaly);
+      return `${formatCount(trials)} with ${isRepeated ? 'another ' : ''}${anomaly}`;
+    });
     const because = `${formatCount(search.failed)} of ${counted(search.trials, 'trial')} failed: ${counts.join(', ')}`;
     problems.push({ outcome: 'FAIL', failure: 'violation', because, ...cited });
   }
   const { doubts, gaps } = decide(concernsOfSearch(search));
-  const reasons = [interrupted ? `interrupted: ${describeSearch(search)}` : [], missing ?? [], doubts].flat();
+  const files = (search.undecided ?? []).flatMap(({ file }) => file ?? []);
+  const stored = files.length < 2 ? '' : `. The first are stored as ${files.join(', ')}`;
+  const undecided = doubts.map((doubt) => `${doubt}${stored}`);
+  const reasons = [interrupted ? `interrupted: ${describeSearch(search)}` : [], missing ?? [], undecided].flat();
   for (const because of reasons) problems.push({ outcome: 'INCONCLUSIVE', because, ...cited });
   const partial = gaps.length === 0 ? '' : `. Partial: ${gaps.join('; ')}`;
   return worstOf(problems) ?? { outcome: 'PASS', because: `${describeSearch(search)}${partial}` };

@@ -3,11 +3,16 @@ import { seconds } from '../../core/model/define.ts';
 import type { RunResult, Search, Shard } from '../../core/model/finding.ts';
 import { invalid } from '../../core/model/verdict.ts';
 import { noTrials, type TrialTotals } from '../../core/search/trials.ts';
+import { defined } from '../../core/util/defined.ts';
 import type { SimOptions } from '../runners/session.ts';
 import { concludeSearch, mergeSearches } from './results.ts';
 import { searchByTrials, type TrialRunner } from './search.ts';
 
-type Draft = Partial<TrialTotals> & { readonly anomalies?: readonly string[] };
+type Draft = Partial<TrialTotals> & {
+  readonly anomalies?: readonly string[];
+  readonly signature?: string;
+  readonly moves?: string;
+};
 
 const job = {
   test: { expectation: 'pass', scenario: { steps: { hasEpisodes: true, nemeses: ['kill'] } } },
@@ -29,8 +34,10 @@ async function searchOf(drafts: readonly Draft[], keepGoing = false, shard?: Sha
     async perform({ seed }) {
       const draft = left.shift();
       if (draft === undefined) return undefined;
-      const { anomalies = [], ...totals } = draft;
-      const verdicts = anomalies.map((name) => invalid('rule', [{ name, because: name, operations: [] }], name));
+      const { anomalies = [], signature, moves = '', ...totals } = draft;
+      const verdicts = anomalies.map((name) =>
+        invalid('rule', [{ name, because: name, operations: [], ...defined({ signature }) }], name),
+      );
       const valid = anomalies.length > 0 ? 'invalid' : totals.inconclusive ? 'unknown' : 'valid';
       const run: RunResult = {
         seed,
@@ -46,6 +53,7 @@ async function searchOf(drafts: readonly Draft[], keepGoing = false, shard?: Sha
       stored.add(seed);
       return {
         run,
+        moves,
         totals: {
           ...noTrials,
           trials: 1,
@@ -56,6 +64,7 @@ async function searchOf(drafts: readonly Draft[], keepGoing = false, shard?: Sha
         },
       };
     },
+    store: ({ run }) => run,
     keep: async (run) => run,
     discard: ({ seed }) => stored.delete(seed),
   };
@@ -95,6 +104,28 @@ test('shards take different seeds, and add up', async () => {
   expect(mergeSearches(searches, [])).toMatchObject({ trials: 4, failed: 2, failures: [{ trials: 2 }] });
 });
 
+test('crashes with different explanations are different failures, up to a limit', async () => {
+  const crash = (signature: string): Draft => ({ anomalies: ['node-crashed'], signature });
+  const finalExit = { anomalies: ['no-recovery'], signature: 'a' };
+  const { search } = await searchOf([crash('a'), crash('b'), finalExit], true);
+  expect(listOf(search)).toEqual([
+    ['node-crashed', 2, 10],
+    ['node-crashed', 1, 11],
+  ]);
+  const many = await searchOf(
+    Array.from({ length: 30 }, (_, number) => crash(`${number}`)),
+    true,
+  );
+  expect([many.search.failures.length, many.search.failed]).toEqual([10, 30]);
+});
+
+test('of one failure, further trials are stored if they made other moves', async () => {
+  const drafts = ['a', 'a', 'b', 'c', 'b', 'd', 'e', 'f'].map((moves) => ({ ...stale, moves }));
+  const { search, stored } = await searchOf(drafts, true);
+  expect(search.failures[0]?.others?.map(({ seed }) => seed)).toEqual([12, 13, 15, 16]);
+  expect(stored).toEqual([10, 12, 13, 15, 16]);
+});
+
 const undecided = { inconclusive: 1, whyInconclusive: 'no leader' };
 const goal = (isReached: boolean): Draft => ({
   coverage: { ...noTrials.coverage, goals: { 'no read reached n2': isReached } },
@@ -105,14 +136,23 @@ test.each<[string, RegExp, Draft[]]>([
   ['INCONCLUSIVE', /only 60 operations/, [{}]],
   ['INCONCLUSIVE', /no fault/, [{ nemeses: [] }, { nemeses: [] }]],
   ['INCONCLUSIVE', /2 of 3 trials had no verdict/, [{}, undecided, undecided]],
+  ['INCONCLUSIVE', /1 of 4 trials had no verdict \(first: no leader\)$/, [{}, {}, undecided, {}]],
   [
     'INCONCLUSIVE',
-    /lacks a call/,
-    [{}, {}, { ...undecided, doubt: { kind: 'no-evidence', because: 'it lacks a call' } }],
+    /minimum: 5% of 3,120/,
+    [{}, { coverage: { ...noTrials.coverage, counts: { operations: { 'did not': 3000 } } } }],
   ],
-  ['PASS', /1 of 3 trials had no verdict \(first: no leader\)$/, [{}, {}, undecided]],
+  ['PASS', /Partial: it leaks/, [{ caveats: ['it leaks'] }, {}]],
   ['PASS', /Partial: no read reached n2/, [goal(false), goal(false)]],
   ['PASS', /^(?!.*Partial)/, [goal(false), goal(true), { untested: ['a hook'] }, { untested: [] }]],
 ])('without a failure, the trials together decide: %s, %s', async (outcome, because, drafts) => {
   expect(await searchOf(drafts)).toMatchObject({ outcome, because: expect.stringMatching(because) });
+});
+
+test('a trial without a verdict is stored, and a shard that passes does not outvote it', async () => {
+  const [doubtful, passing] = [await searchOf([{}, undecided, {}]), await searchOf([{}, {}, {}])];
+  expect([doubtful.stored, passing.outcome]).toEqual([[11], 'PASS']);
+  const merged = mergeSearches([passing.search, doubtful.search], []) as Search;
+  expect(concludeSearch(job.test, merged, undefined, { interrupted: false }).outcome).toBe('INCONCLUSIVE');
+  expect(merged.undecided?.map(({ seed }) => seed)).toEqual([11]);
 });

@@ -1,6 +1,7 @@
-/** Runs trials on successive seeds until the time is over. It keeps their totals, and the first trial of each distinct failure. */
+/** Runs trials on successive seeds until the time is over. It keeps their totals, and the trials that did not pass. */
 import { setMaxListeners } from 'node:events';
 import { anomaliesTitle, counted, formatCount, formatDuration } from '../../core/measure/format.ts';
+import { defaultLeastSuccess } from '../../core/measure/serving.ts';
 import type { DistinctFailure, RunResult, Search, Shard, ShrunkRun } from '../../core/model/finding.ts';
 import type { Nanos } from '../../core/model/types.ts';
 import { failuresIn } from '../../core/search/failures.ts';
@@ -10,10 +11,11 @@ import { unacceptedIn } from '../../core/test/known.ts';
 import { defined } from '../../core/util/defined.ts';
 import { seedText } from '../../core/util/random.ts';
 import { seedOf } from '../../run/run-config.ts';
+import { whyInconclusive } from '../results/conclude.ts';
 import { addVerified, noneVerified, noSearch, verifiedOf, withoutFiles } from '../results/runs.ts';
 import type { TestRuns } from '../results/test-result.ts';
 import type { SimOptions } from '../runners/session.ts';
-import { distinctAmong } from './results.ts';
+import { KeptTrials, type TrialStore } from './kept-trials.ts';
 import type { Trial } from './trial.ts';
 
 export type SearchPlan =
@@ -28,20 +30,19 @@ export type SearchPlan =
     };
 
 /** Performs the trials of one test in one world. */
-export interface TrialRunner {
+export interface TrialRunner extends TrialStore {
   /** The number of trials at a time. */
   readonly width: number;
   /** With less time left, another trial is not worth its start. */
   readonly shortestTrial: Nanos;
   /** Resolves to undefined after an interruption or an error. A trial that broke off has no run. */
   perform(request: TrialRequest): Promise<Trial | Pick<Trial, 'totals'> | undefined>;
-  /** Returns a run with its stored history and logs, or undefined if an interruption has left none. */
+  /** Returns a run with all that its page shows, or undefined if an interruption has left nothing. */
   keep(run: RunResult): Promise<RunResult | undefined>;
-  discard?(run: RunResult): void;
   shrink?(failure: DistinctFailure): Promise<ShrunkRun | undefined>;
 }
 
-interface TrialRequest {
+export interface TrialRequest {
   readonly seed: number;
   readonly timeLeft: Nanos;
   /** Aborted when the search needs no further result. */
@@ -73,9 +74,7 @@ export async function searchByTrials(
   let begun = 0;
   let totals = noTrials;
   let verified = noneVerified;
-  let failures: DistinctFailure[] = [];
-  /** The first trial of each kind that has not failed. The report shows one of them if none fails. */
-  const samples: Partial<Record<'doubtful' | 'valid' | 'unknown', RunResult>> = {};
+  const kept = new KeptTrials(runner, known);
 
   const isNew = (run: RunResult): boolean => unacceptedIn(run, known).length > 0;
   const heartbeat = (doing?: string): void =>
@@ -84,22 +83,15 @@ export async function searchByTrials(
     if (end.signal.aborted || signal.aborted || errors.length > 0) return false;
     return plan.kind === 'stored' ? begun < job.seeds : begun === 0 || timeLeft() > runner.shortestTrial;
   }
-  function add({ run, totals: { doubt } }: Trial): void {
+  function add(trial: Trial): void {
+    const { run } = trial;
     verified = addVerified(verified, { ...verifiedOf(run), failed: [], inconclusive: [], alarmed: [] });
-    if (run.valid !== 'invalid') samples[doubt === undefined ? run.valid : 'doubtful'] ??= run;
-    const own = failuresIn(run.verdicts, known).map((anomaly) => ({
-      anomaly,
-      trials: 1,
-      foundAfterMs: elapsedMs(),
-      run,
-    }));
-    failures = distinctAmong([...failures, ...own], known);
-    const firsts = failures.filter((failure) => failure.run === run).map(({ anomaly }) => anomaly);
-    if (firsts.length === 0 && !Object.values(samples).includes(run)) runner.discard?.(run);
+    const firsts = kept.add(trial, elapsedMs()).map(({ anomaly }) => anomaly);
+    const when = `on seed ${seedText(run.seed)} after ${formatDuration(elapsedMs() * 1e6)}`;
+    if (run.valid === 'unknown' && kept.undecided.at(-1)?.seed === run.seed)
+      job.announce(`had no verdict ${when}: ${whyInconclusive(run)}`);
     if (firsts.length === 0 || !isNew(run)) return;
-    job.announce(
-      `failed on seed ${seedText(run.seed)} after ${formatDuration(elapsedMs() * 1e6)}: ${anomaliesTitle(firsts)}`,
-    );
+    job.announce(`failed ${when}: ${anomaliesTitle([...new Set(firsts)])}`);
     if (stopsAtFailure) end.abort();
   }
   async function runLane(): Promise<void> {
@@ -122,19 +114,32 @@ export async function searchByTrials(
   if (plan.kind === 'stored' && plan.isShrunk)
     totals = { ...totals, untested: [...(totals.untested ?? []), onlyShrunkSteps] };
 
+  const { undecided } = kept;
+  const needsSample = kept.failures.length + undecided.length === 0;
+  if (!needsSample && kept.sample !== undefined) runner.discard?.(kept.sample);
+  const sample = needsSample && kept.sample !== undefined ? await runner.keep(kept.sample) : undefined;
   const told: DistinctFailure[] = [];
-  for (const failure of failures) {
+  for (const failure of kept.failures) {
     const stored = told.find(({ run }) => run.seed === failure.run.seed)?.run ?? (await runner.keep(failure.run));
-    const kept = { ...failure, run: stored ?? failure.run };
+    const recorded = { ...failure, run: stored ?? failure.run };
     const isShrunk = plan.kind === 'timed' && isNew(failure.run) && (plan.keepGoing || told.length === 0);
-    told.push({ ...kept, ...defined({ shrunk: isShrunk ? await runner.shrink?.(kept) : undefined }) });
+    told.push({ ...recorded, ...defined({ shrunk: isShrunk ? await runner.shrink?.(recorded) : undefined }) });
   }
-  const usual = 2 * totals.inconclusive > totals.trials ? samples.unknown : samples.valid;
-  const sample = told.length === 0 ? (samples.doubtful ?? usual) : undefined;
-  for (const run of Object.values(samples)) if (run !== sample) runner.discard?.(run);
-  const shown = sample === undefined ? told[0]?.run : await runner.keep(sample);
+  // If a simulated run does not repeat, the repetition of one that passed may fail.
+  if (sample?.valid === 'invalid') {
+    const failures = failuresIn(sample.verdicts, known);
+    told.push(...failures.map((name) => ({ ...name, trials: 1, foundAfterMs: milliseconds, run: sample })));
+    totals = { ...totals, failed: 1 };
+  }
+  const shown = told[0]?.run ?? undecided[0] ?? sample;
   return {
-    search: { ...totals, ...needsOf(plan, test), milliseconds, failures: told },
+    search: {
+      ...totals,
+      ...needsOf(plan, test),
+      milliseconds,
+      failures: told,
+      ...(undecided.length > 0 && { undecided }),
+    },
     verified: { ...verified, tried: totals.trials, failed: [...new Set(told.map(({ run }) => run))].map(withoutFiles) },
     searched: noSearch,
     interrupted: signal.aborted,
@@ -144,13 +149,13 @@ export async function searchByTrials(
 
 function needsOf(
   plan: SearchPlan,
-  { scenario: { steps } }: SimOptions['test'],
+  { scenario: { steps, leastSuccess = defaultLeastSuccess } }: SimOptions['test'],
 ): Pick<Search, 'needs' | 'storedNemeses'> {
   if (plan.kind === 'stored')
     return { needs: { successes: 1, fault: plan.nemeses.length > 0 }, storedNemeses: plan.nemeses };
   // A run without rounds decides by itself whether it has seen enough.
   if (!steps?.hasEpisodes) return { needs: { successes: 0, fault: false } };
-  return { needs: { successes: minSuccesses, fault: steps.nemeses.length > 0 } };
+  return { needs: { successes: minSuccesses, fault: steps.nemeses.length > 0, share: leastSuccess } };
 }
 
 function progressOf({ trials, failed, coverage }: TrialTotals, timeLeft: Nanos): string[] {

@@ -10,10 +10,12 @@ function perform(run: () => Promise<object>, ended = new AbortController().signa
   return trials.perform({ seed: 1, timeLeft: seconds(10), ended, heartbeat() {} });
 }
 
-it('gives up a trial that outlasts the search, and keeps it as a doubt', async () => {
-  const run = vi.fn(async () => ({ kind: 'overdue' }));
-  expect(await perform(run)).toMatchObject({ totals: { inconclusive: 1, doubt: { kind: 'suspicion' } } });
-  expect(run).toHaveBeenCalledWith(expect.objectContaining({ limitMs: 70_000 }), expect.anything());
+it('repeats a trial whose Node.js program has blocked its worker, up to that event', async () => {
+  const event = { number: 7, because: 'n1 has not returned' };
+  const run = vi.fn<() => Promise<object>>();
+  run.mockResolvedValueOnce({ kind: 'stuck', event }).mockResolvedValueOnce({ kind: 'trial' });
+  expect(await perform(run)).toEqual({ kind: 'trial' });
+  expect(run).toHaveBeenLastCalledWith(expect.objectContaining({ seed: 1, stuck: event }), expect.anything());
 });
 
 it('does not wait for an endless trial once another has failed', async () => {

@@ -1,62 +1,76 @@
-/** Performs trials in the simulator, each on a fresh cluster. Only those that the report shows are stored. */
+/** Performs trials in the simulator, each on a fresh cluster. Only those that the result names are stored. */
 import { once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
-import { formatDuration } from '../../core/measure/format.ts';
-import { noTrials, type TrialTotals } from '../../core/search/trials.ts';
+import type { RunResult } from '../../core/model/finding.ts';
 import { defined } from '../../core/util/defined.ts';
 import { seedText } from '../../core/util/random.ts';
-import { violationOf } from '../results/runs.ts';
-import { attempt, createSession, record, type SimOptions, save } from '../runners/session.ts';
+import {
+  attempt,
+  createSession,
+  record,
+  type Session,
+  type SimOptions,
+  saveFirstExecution,
+} from '../runners/session.ts';
 import { shrinkBySteps } from '../shrink/by-steps.ts';
 import type { Pool } from '../workers/pool.ts';
+import type { TaskResult } from '../workers/task.ts';
+import { addEfforts, type Effort, noEffort } from './budget.ts';
 import type { TrialRunner } from './search.ts';
+import type { Trial } from './trial.ts';
 
-/**
- * How long a trial may keep running after the search's time is up, or after another trial has failed. Nodes that flood
- * each other with messages could otherwise make one trial take hours.
- */
-const overtimeMs = { afterTime: 60_000, afterFailure: 5000 };
+/** How long a trial may keep running after another one has ended the search. */
+const overtimeMs = 5000;
 
 export function simulatedTrials(pool: Pool, options: SimOptions): TrialRunner {
   const session = createSession(pool, options);
+  const failedTrials = new Map<number, Trial>();
+  let peers = noEffort;
   let shrunk = 0;
+  const nameOf = ({ seed }: RunResult): string => `fixed.${seedText(seed)}`;
   return {
     width: pool.width,
     shortestTrial: 0,
-    async perform({ seed, timeLeft, ended, heartbeat }) {
+    async perform({ seed, ended, heartbeat }) {
       const own = createSession(pool, { ...options, errors: [], heartbeat: () => ended.aborted || heartbeat() });
-      const limitMs = Math.round(Math.max(0, timeLeft) / 1e6) + overtimeMs.afterTime;
-      const running = attempt(own, { kind: 'trial', ...own.base, seed, ...(limitMs < longestTimerMs && { limitMs }) });
-      const result = await unlessAbandoned(running, ended);
+      const result = await unlessAbandoned(performTrial(own, seed, peers), ended);
       options.errors.push(...own.options.errors);
-      if (result?.kind === 'overdue') return { totals: overdue(seed, limitMs) };
-      return result?.kind === 'trial' ? result : undefined;
+      if (result?.kind !== 'trial') return undefined;
+      peers = addEfforts(peers, result.effort ?? noEffort);
+      return result;
+    },
+    store(trial) {
+      if (trial.run.valid === 'invalid') failedTrials.set(trial.run.seed, trial);
+      return saveFirstExecution(session, trial, nameOf(trial.run));
     },
     async keep(run) {
-      const name = `fixed.${seedText(run.seed)}`;
-      const withLogs = await record(session, run, { name, ...defined({ hash: run.hash, summary: violationOf(run) }) });
-      return withLogs ?? (run.history && save(session, run, name));
+      // A run that was stopped has no hash, and would keep a worker busy again.
+      if (run.hash === undefined && run.file !== undefined) return run;
+      const first = failedTrials.get(run.seed);
+      return record(session, run, { name: nameOf(run), ...defined({ hash: run.hash, first }) });
     },
-    async shrink({ run: { history, seed }, anomaly }) {
+    async shrink({ run: { history, seed, hash, unrepeatable }, anomaly, signature }) {
+      if (history === undefined || hash === undefined || unrepeatable !== undefined) return undefined;
       const name = `shrunk.${seedText(seed)}-${++shrunk}`;
-      return history && shrinkBySteps(session, history, { anomaly, name, isThorough: true });
+      return shrinkBySteps(session, history, {
+        failure: { anomaly, ...defined({ signature }) },
+        name,
+        isThorough: true,
+      });
     },
   };
 }
 
-const longestTimerMs = 2 ** 31;
+async function performTrial(session: Session, seed: number, peers: Effort): Promise<TaskResult | undefined> {
+  const task = { kind: 'trial', ...session.base, seed, peers } as const;
+  const result = await attempt(session, task);
+  return result?.kind === 'stuck' ? attempt(session, { ...task, stuck: result.event }) : result;
+}
 
 /** Resolves to undefined if the work is still running a while after the search has ended. */
 async function unlessAbandoned<Result>(work: Promise<Result>, ended: AbortSignal): Promise<Result | undefined> {
   const done = new AbortController();
   const { signal } = done;
-  const abandoned = once(ended, 'abort', { signal }).then(() =>
-    setTimeout(overtimeMs.afterFailure, undefined, { signal }),
-  );
+  const abandoned = once(ended, 'abort', { signal }).then(() => setTimeout(overtimeMs, undefined, { signal }));
   return Promise.race([work, abandoned]).finally(() => done.abort());
-}
-
-function overdue(seed: number, limitMs: number): TrialTotals {
-  const because = `the trial with seed ${seedText(seed)} had not ended after ${formatDuration(limitMs * 1e6)} of real time`;
-  return { ...noTrials, trials: 1, inconclusive: 1, whyInconclusive: because, doubt: { kind: 'suspicion', because } };
 }

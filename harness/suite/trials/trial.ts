@@ -1,5 +1,7 @@
 /** One run of a search, and what it adds to the totals. */
-import { describeUnsimulated } from '../../core/faults/malfunction.ts';
+import { caveatsIn } from '../../core/faults/caveats.ts';
+import { malfunctionNote, stoppedNote, unsimulatedNote } from '../../core/faults/malfunction.ts';
+import { episodesOf } from '../../core/measure/episodes.ts';
 import { isOk } from '../../core/measure/outcomes.ts';
 import { injectedFaults } from '../../core/measure/phases.ts';
 import { goalsIn, whyNoSituation } from '../../core/measure/situation.ts';
@@ -10,47 +12,62 @@ import { untestedOf } from '../../core/model/verdict.ts';
 import { addCoverage, searchCoverageOf } from '../../core/search/coverage.ts';
 import { noTrials, type TrialTotals } from '../../core/search/trials.ts';
 import type { Concern } from '../../core/test/outcome.ts';
-import { defined } from '../../core/util/defined.ts';
 import { seedText } from '../../core/util/random.ts';
 import { whyInconclusive } from '../results/conclude.ts';
+import type { Execution } from '../runners/first-execution.ts';
 
-export interface Trial {
-  readonly run: RunResult;
+export interface Trial extends Execution {
   readonly totals: TrialTotals;
+  /** Its kinds of round and of fault, which tell roughly what it did. */
+  readonly moves?: string;
 }
 
-export function totalsOf(run: RunResult, history: History): TrialTotals {
-  const one = { ...noTrials, trials: 1, simulated: history.endedAt };
-  // A trial without a verdict adds nothing to the coverage.
-  if (run.valid === 'unknown')
-    return {
-      ...one,
-      inconclusive: 1,
-      whyInconclusive: whyInconclusive(run),
-      ...defined({ doubt: doubtOf(run, history) }),
-    };
+export const trialOf = (run: RunResult, history: History): Trial => ({
+  run,
+  totals: totalsOf(run, history),
+  moves: [...new Set([...nemesesIn(history), ...episodesOf(history).map(({ kind }) => kind)])].sort().join(),
+});
+
+/** A trial without a verdict adds nothing to the coverage, and may have hidden a violation. */
+export const lostTrial = (seed: number, why: string): TrialTotals => ({
+  ...noTrials,
+  trials: 1,
+  inconclusive: 1,
+  whyInconclusive: why,
+  doubt: doubtOf(seed, why),
+});
+
+const doubtOf = (seed: number, why: string): Concern => ({
+  kind: 'no-evidence',
+  because: `the trial with seed ${seedText(seed)} had no verdict: ${why}`,
+});
+
+function totalsOf(run: RunResult, history: History): TrialTotals {
+  if (run.valid === 'unknown') return { ...lostTrial(run.seed, whyInconclusive(run)), simulated: history.endedAt };
   const sought = { ...noTrials.coverage, goals: goalsIn(run.verdicts) };
+  const caveats = caveatsIn(history);
+  const untested = untestedOf(run.verdicts).filter((gap) => !caveats.includes(gap));
+  const unfinished = whyPartlyUndecided(run, history);
   return {
-    ...one,
+    ...noTrials,
+    trials: 1,
+    simulated: history.endedAt,
     failed: Number(run.valid === 'invalid'),
     successes: history.operations.filter(isOk).length,
     nemeses: run.earlyEnd?.isBeforeFaults ? [] : nemesesIn(history),
-    untested: run.earlyEnd ? [`a run was cut short (${run.earlyEnd.because})`] : untestedOf(run.verdicts),
+    untested: run.earlyEnd ? [`a run was cut short (${run.earlyEnd.because})`] : untested,
     coverage: addCoverage(searchCoverageOf(history) ?? noTrials.coverage, sought),
+    ...(caveats.length > 0 && { caveats }),
+    ...(unfinished !== undefined && { doubt: doubtOf(run.seed, unfinished) }),
   };
 }
 
 export const nemesesIn = (history: History): string[] =>
   [...new Set(injectedFaults(history).map(({ nemesis }) => nemesis))].filter((name) => name !== hookFault);
 
-/** Says why an inconclusive trial may have hidden a violation. Undefined if the trial has merely shown too little. */
-function doubtOf(run: RunResult, history: History): Concern | undefined {
-  // A trial needs no minimum of anything, so it gives up only if the service has not come back.
-  const hasGivenUp = history.header.changed?.isTrial && whyNoSituation(run.verdicts) !== undefined;
-  if (run.vacuous !== undefined && !hasGivenUp) return undefined;
-  const because = `the trial with seed ${seedText(run.seed)} had no verdict: ${whyInconclusive(run)}`;
-  const isRuleUndecided = run.verdicts.some((one) => one.valid === 'unknown' && whyNoSituation([one]) === undefined);
-  // After a call that the simulator lacks, a violation is reported as undecided. Other trials must not outvote it.
-  const mayHaveFailed = isRuleUndecided && describeUnsimulated(history) !== undefined;
-  return { kind: mayHaveFailed ? 'no-evidence' : 'suspicion', because };
+/** A known violation must not hide that its trial was stopped, or that a later violation was not counted. */
+function whyPartlyUndecided({ verdicts }: RunResult, history: History): string | undefined {
+  const notes = [stoppedNote, malfunctionNote, unsimulatedNote];
+  if (!history.events.some(({ kind, name = '' }) => kind === 'note' && notes.includes(name))) return undefined;
+  return verdicts.find((one) => one.valid === 'unknown' && whyNoSituation([one]) === undefined)?.summary;
 }

@@ -4,6 +4,7 @@ import { encodeLineage } from '../../core/codec/header.ts';
 import { formatCount } from '../../core/measure/format.ts';
 import type { RunResult, Verified } from '../../core/model/finding.ts';
 import { isSystem } from '../../core/model/target-kinds.ts';
+import type { TrialProbes } from '../../core/model/world.ts';
 import { relevantNames } from '../../core/test/known.ts';
 import { expects, mustPass } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
@@ -21,15 +22,16 @@ import {
   searchOf,
   sumVerified,
   verifiedOf,
-  violationOf,
   withFewAnomalies,
 } from '../results/runs.ts';
+import { asUnrepeatable, describeUnrepeatable } from '../runners/first-execution.ts';
 import { pathsOf } from '../search/corpus.ts';
 import { tryFaultPlans } from '../search/fault-plans.ts';
 import { failedAt, runScript } from '../shrink/seeded-script.ts';
 import { type ShrinkProgress, shrink } from '../shrink/shrink.ts';
 import { measureRecovery } from '../stability.ts';
-import { totalsOf } from '../trials/trial.ts';
+import { createBudget, workIn } from '../trials/budget.ts';
+import { type Trial, trialOf } from '../trials/trial.ts';
 import type { Batch, CrashResult, Planned, ProgressListener, SharedRun, Task, TaskResult } from './task.ts';
 
 /** A task's test with its names resolved. */
@@ -111,7 +113,7 @@ async function verify(context: Context, task: TaskOf<'verify'>): Promise<TaskRes
     if ('kind' in run) return run;
     const { history, interrupted: _, ...result } = run;
     runs.push(verifiedOf(result));
-    if (seed === task.keep) kept = { ...result, history };
+    if (seed === task.keep || (run.valid === 'invalid' && isSystem(named.target))) kept = { ...result, history };
     const { signal: __, ...withoutSignal } = result;
     for (const { names, test, runs: shared } of alike ?? []) {
       try {
@@ -144,19 +146,29 @@ async function record(context: Context, task: TaskOf<'record'>): Promise<TaskRes
   const again = twice || (twice === false && run.valid === 'invalid') ? await runTest(context, task) : run;
   if ('kind' in again) return again;
   const differs = (hash ?? again.hash) === run.hash ? undefined : await describeDifference(context, task);
-  if (differs !== undefined && isSystem(context.named.target)) {
-    return unrepeatable(task, differs, task.summary ?? violationOf(run) ?? violationOf(again));
-  }
-  return { kind: 'record', run: result, ...(brief ? {} : { lines }), ...defined({ differs }) };
+  const failedAgain = again.valid === 'invalid' && run.valid !== 'invalid' ? again : undefined;
+  return { kind: 'record', run: result, ...(brief ? {} : { lines }), ...defined({ differs, failedAgain }) };
 }
 
-async function trial(context: Context, { seed, limitMs }: TaskOf<'trial'>): Promise<TaskResult> {
+async function trial(context: Context, { seed, limitMs, peers, stuck }: TaskOf<'trial'>): Promise<TaskResult> {
   const timeout = limitMs === undefined ? undefined : AbortSignal.timeout(limitMs);
   const signal = timeout && context.signal ? AbortSignal.any([timeout, context.signal]) : (timeout ?? context.signal);
-  const result = await runTest({ ...context, signal }, { seed });
+  const budget = peers && createBudget(peers, stuck);
+  let readLogs = (): NonNullable<Trial['logs']> => ({});
+  const holdLogs: RunConfig['holdLogs'] = (read) => {
+    readLogs = read;
+  };
+  const result = await runTest(
+    { ...context, signal },
+    { seed },
+    budget && { watchEvents: budget.watch, holdLogs, followsVerdict: peers.trials > 0 },
+  );
   if ('kind' in result) return timeout?.aborted ? { kind: 'overdue' } : result;
   const { history, interrupted: _, ...run } = withFewAnomalies(result);
-  return { kind: 'trial', run: run.valid === 'invalid' ? { ...run, history } : run, totals: totalsOf(run, history) };
+  const isPeer = run.hash !== undefined && run.valid !== 'unknown';
+  const effort = !isPeer ? undefined : budget && { trials: 1, cpuMs: budget.usedMs(), ...workIn(history) };
+  const evidence = run.valid !== 'valid' && { run: { ...run, history }, logs: readLogs() };
+  return { kind: 'trial', ...trialOf(run, history), ...evidence, ...defined({ effort }) };
 }
 
 async function crashTrials(context: Context, { seed, count }: TaskOf<'crash-trials'>): Promise<TaskResult> {
@@ -226,21 +238,12 @@ async function runChecked(
   const again = await runTest(context, plan);
   if ('kind' in again || again.hash === run.hash) return run;
   const difference = await describeDifference(context, plan);
-  return !isSystem(context.named.target)
-    ? crashOf(plan, difference)
-    : unrepeatable(plan, difference, violationOf(run) ?? violationOf(again));
+  if (!isSystem(context.named.target)) return crashOf(plan, difference);
+  const failed = [run, again].find(({ valid }) => valid === 'invalid');
+  return failed
+    ? asUnrepeatable(failed, difference)
+    : { kind: 'crash', seed, message: describeUnrepeatable(difference) };
 }
-
-/** This error has no replay command. A violation is real even if it cannot be repeated. */
-const unrepeatable = ({ seed }: Planned, difference: string, violation: string | undefined): CrashResult => ({
-  kind: 'crash',
-  seed,
-  message: [
-    `${difference}.`,
-    ...(violation === undefined ? [] : [`One execution failed: ${violation}`]),
-    'This run cannot be replayed or shrunk. Remove the cause, or test the service on containers.',
-  ].join(' '),
-});
 
 async function describeDifference(context: Context, plan: Planned): Promise<string> {
   const find = !isSystem(context.named.target) ? firstDifference : firstDifferenceOfService;
@@ -258,7 +261,10 @@ const crashOf = ({ seed, schedule }: Planned, message: string): CrashResult => (
 async function runTest(
   { named, overrides, registry, progress, signal }: Context,
   plan: Planned,
-  hooks: Pick<RunConfig, 'sink' | 'logs' | 'messages' | 'createWorld' | 'marked'> = {},
+  hooks: Pick<
+    RunConfig,
+    'sink' | 'logs' | 'messages' | 'createWorld' | 'marked' | 'followsVerdict' | keyof TrialProbes
+  > = {},
 ): Promise<FullRunResult | CrashResult> {
   const { seed, schedule } = plan;
   try {

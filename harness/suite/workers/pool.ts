@@ -65,8 +65,13 @@ function createThreads({ workers, registryUrl }: PoolOptions): Pool {
     const activity = createActivity();
     const worker = startWorker({ registry: registryUrl, activity });
     all.add(worker);
-    const endWatch = watchActivity(activity, (error) => {
-      removeWorker(worker, error);
+    const endWatch = watchActivity(activity, (event) => {
+      const pending = busy.get(worker);
+      if (pending?.task.kind === 'trial' && pending.task.stuck === undefined) pending.resolve({ kind: 'stuck', event });
+      removeWorker(
+        worker,
+        new Error(`${event.because} Look for an endless loop, or one that waits for another process.`),
+      );
       void worker.terminate();
     });
     worker.on('exit', endWatch);

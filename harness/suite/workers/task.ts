@@ -12,6 +12,7 @@ import type { Overrides } from '../../run/run-config.ts';
 import type { CrashTrials } from '../crash/crash-trials.ts';
 import type { FaultPlansResult } from '../search/fault-plans.ts';
 import type { StabilityPlan, StabilityResult } from '../stability.ts';
+import type { Effort, StuckEvent } from '../trials/budget.ts';
 import type { Trial } from '../trials/trial.ts';
 
 export type Task = TaskBase &
@@ -43,11 +44,14 @@ export type Task = TaskBase &
         readonly count: number;
       }
     | {
-        /** Performs one run of a search. Only a failed one is returned with its history. */
+        /** Performs one run of a search. Unless it passes, it is returned with its history and logs. */
         readonly kind: 'trial';
         readonly seed: number;
         /** After this much real time, the run is given up as `overdue`. */
         readonly limitMs?: number;
+        /** What the trials so far have cost. This one is stopped if it costs far more. */
+        readonly peers?: Effort;
+        readonly stuck?: StuckEvent;
       }
     | ({ readonly kind: 'shrink' } & ShrinkTask)
     | {
@@ -62,8 +66,6 @@ export type Task = TaskBase &
 export interface RecordTask extends Planned {
   /** The hash of an earlier execution, which must match. */
   readonly hash?: string;
-  /** The violation that the earlier execution found. */
-  readonly summary?: string;
   /** Without `hash`: whether a second execution must match. If set at all, that is done for a failure. */
   readonly twice?: boolean;
   /** Leaves out the messages between nodes, the lines of the file and all but the earliest anomalies. */
@@ -117,6 +119,7 @@ export interface SearchResult extends Searched {
 export interface VerifyResult extends Verified {
   readonly kind: 'verify';
   readonly paths?: Paths;
+  /** The run of `keep`, or a failed run of a service, whose repetition might pass. */
   readonly kept?: RunResult;
   /** For each flaw in `alike`, the same runs checked against that flaw's signal. */
   readonly alike?: readonly (readonly SharedRun[])[];
@@ -135,6 +138,8 @@ interface RecordResult {
   readonly lines?: readonly string[];
   /** How the two executions differ, if the hash did not match. */
   readonly differs?: string;
+  /** If they differ, and only the second has failed: that one. It has no logs. */
+  readonly failedAgain?: RunResult;
 }
 
 interface ShrinkResult {
@@ -158,10 +163,11 @@ export interface CrashResult {
 
 export type TaskResult =
   | { readonly kind: 'overdue' }
+  | { readonly kind: 'stuck'; readonly event: StuckEvent }
   | SearchResult
   | VerifyResult
   | RecordResult
-  | ({ readonly kind: 'trial' } & Trial)
+  | ({ readonly kind: 'trial'; readonly effort?: Effort } & Trial)
   | FaultPlansResult
   | CrashTrials
   | ShrinkResult

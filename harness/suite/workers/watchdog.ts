@@ -1,5 +1,7 @@
 /** Detects a simulated Node.js program that blocks its worker thread. */
+
 import { type Activity, runningEvent } from '../../worlds/sim/activity.ts';
+import type { StuckEvent } from '../trials/budget.ts';
 
 /** Loading the modules of a large application takes a few seconds. */
 const limitSeconds = 20;
@@ -10,7 +12,7 @@ const limitSeconds = 20;
  *
  * @returns a function that ends the watch
  */
-export function watchActivity(activity: Activity, stuck: (error: Error) => void): () => void {
+export function watchActivity(activity: Activity, stuck: (event: StuckEvent) => void): () => void {
   let since = { event: 0, cpu: 0, seconds: 0 };
   const timer = setInterval(() => {
     const event = runningEvent(activity);
@@ -19,7 +21,7 @@ export function watchActivity(activity: Activity, stuck: (error: Error) => void)
     if (event.number !== since.event) since = { event: event.number, cpu, seconds: 0 };
     else if (Math.min(++since.seconds, cpu - since.cpu) >= limitSeconds) {
       const problem = `${event.node} has not returned to its event loop for ${limitSeconds} s of real time.`;
-      stuck(new Error(`${problem} Look for an endless loop, or one that waits for another process.`));
+      stuck({ number: event.number, because: problem });
     }
   }, 1000).unref();
   return () => clearInterval(timer);

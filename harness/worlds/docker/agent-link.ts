@@ -10,7 +10,7 @@ import type Docker from 'dockerode';
 import { formatDuration } from '../../core/measure/format.ts';
 import type { Evidence } from '../../core/model/types.ts';
 import { type HarnessError, HostOverload } from '../../core/util/errors.ts';
-import { lastOutputOf, recentLineCount } from '../common/last-output.ts';
+import { addRecentLine, lastOutputOf } from '../common/last-output.ts';
 import {
   type AgentEvent,
   type AgentReply,
@@ -116,7 +116,7 @@ function linkTo(container: Docker.Container, stream: Duplex): AgentLink {
     pending.clear();
   };
   createInterface({ input: err }).on('line', (line) => {
-    errors = [...errors.slice(1 - recentLineCount), line];
+    addRecentLine(errors, line);
   });
   createInterface({ input: out }).on('line', (line) => {
     const reply = JSON.parse(line) as AgentReply | AgentEvent;

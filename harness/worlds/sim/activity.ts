@@ -1,7 +1,7 @@
 /** Shows another thread which event of a program is running. An endless loop blocks the thread that simulates it. */
 import type { NodeId } from '../../core/model/types.ts';
 
-/** Shared memory: the number of the latest event, the length of its node's name or 0 once it is over, and then that name. */
+/** Shared memory: the number of the latest event in its run, the length of its node's name or 0 once it is over, and then that name. */
 export type Activity = Int32Array;
 
 const [eventCell, lengthCell, nameCell] = [0, 1, 2];
@@ -16,12 +16,12 @@ export function shareActivity(activity: Activity): void {
   own = activity;
 }
 
-export function noteEventStart(node: NodeId): void {
+export function noteEventStart(node: NodeId, number: number): void {
   if (own === undefined) return;
   const length = Math.min(node.length, maxNameLength);
   for (let index = 0; index < length; index++) own[nameCell + index] = node.charCodeAt(index);
   own[lengthCell] = length;
-  Atomics.add(own, eventCell, 1);
+  Atomics.store(own, eventCell, number);
 }
 
 export function noteEventEnd(): void {

@@ -35,7 +35,7 @@ export interface Host extends Pick<Dispatcher, 'process' | 'dispatch' | 'call' |
   /** Starts the first process. */
   begin(): void;
   /** Ends the process. Reference-counted: a new one starts when every hold is released. */
-  holdDown(how: 'killed' | 'power-cut' | 'stopped'): PowerLoss | undefined;
+  holdDown(how: 'killed' | 'power-cut' | 'stopped', tears?: boolean): PowerLoss | undefined;
   releaseDown(): void;
   /** Starts a new process if the last one crashed and no fault keeps the node down. Returns whether it did. */
   restart(): boolean;
@@ -99,14 +99,14 @@ export function createHost(parts: HostParts): Host {
     heldDown: () => downHolds > 0,
     resetClients: () => process()?.requests.resetAll() ?? 0,
     begin: start,
-    holdDown(how) {
+    holdDown(how, tears) {
       downHolds++;
       const wasRunning = process() !== undefined;
       dispatcher.terminate();
       if (wasRunning || how === 'power-cut') record(how);
       if (how !== 'power-cut') return undefined;
       clock.reboot();
-      return disk.powerCut();
+      return disk.powerCut(tears);
     },
     releaseDown() {
       if (--downHolds > 0) return;

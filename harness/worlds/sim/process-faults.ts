@@ -38,9 +38,10 @@ export function processFaults<H extends Host>(
     host: Host,
     how: Parameters<Host['holdDown']>[0],
     after: (loss: PowerLoss | undefined) => string,
+    tears = true,
   ): Evidence => {
     const before = status(host);
-    const loss = host.holdDown(how);
+    const loss = host.holdDown(how, tears);
     const details = after(loss);
     const evidence = { took: !host.up(), how: `${before} → ${status(host)}${details === '' ? '' : `; ${details}`}` };
     return loss !== undefined && loss.torn > 0 ? { ...evidence, torn: true } : evidence;
@@ -71,7 +72,8 @@ export function processFaults<H extends Host>(
       );
       return evidence.how === '' ? undefined : evidence;
     },
-    power: ({ nodes }) => activateEach('power-cut', nodes, (host) => down(host, 'power-cut', describeLoss), release),
+    power: ({ nodes, tears }) =>
+      activateEach('power-cut', nodes, (host) => down(host, 'power-cut', describeLoss, tears), release),
     async 'disk-rot'({ nodes, corruption }) {
       const damaged = new Set<Host>();
       return activateEach(

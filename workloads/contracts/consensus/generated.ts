@@ -39,7 +39,6 @@ export const generated: ScenarioDefinition<Promises> = {
       ...(given.promises.toleratesClockJumps ? ['clock'] : []),
     ],
     leastSuccess: 0,
-    acceptedCrashes: given.has('leave') ? given.service.clientNodes : [],
     steps(controls) {
       const group = groupOf(controls, given, 'write', hasEpisodes(controls));
       return hasStoredRounds(controls) ? steps(group, given) : replayOldGroup(group);
@@ -55,7 +54,11 @@ async function steps(group: Group, given: Given<Promises>): Promise<string> {
     ...common,
     operate,
     needsSingleFaults: given.promises.failoverWithin !== undefined || given.promises.stableLeader === true,
-    replicas: { ...common.replicas, provesOutageAfter: outageMargin * longestOutage(given) },
+    replicas: {
+      ...common.replicas,
+      provesOutageAfter: outageMargin * longestOutage(given),
+      toleratedDelay: given.promises.toleratedDelay,
+    },
   });
 }
 

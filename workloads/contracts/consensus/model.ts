@@ -8,11 +8,10 @@
  *     n1  read k     1
  */
 
-import { crashes } from '#checkers/availability/crashes';
+import { crashesUnder } from '#checkers/availability/crashes';
 import { linearizable } from '#checkers/consistency/linearizable';
 import { splitBrain } from '#checkers/coordination/split-brain';
-import { serviceOf } from '#harness/core/faults/topology';
-import type { History, NodeEvent } from '#harness/core/model/types';
+import type { History } from '#harness/core/model/types';
 import { abstained, type Checker } from '#harness/core/model/verdict';
 import { append } from '../../append.ts';
 import type { Given } from '../parts/definition.ts';
@@ -20,7 +19,6 @@ import { successesOf } from '../parts/history.ts';
 import { damagedMinority } from '../parts/minority.ts';
 import { pastKnownStaleReads } from '../parts/rows/known-stale-reads.ts';
 import { namingLosses } from '../parts/rows/losses.ts';
-import { hooksOf } from '../parts/rows/timeline.ts';
 import { sameVersions } from '../parts/rows/versions.ts';
 import type { Promises } from './options.ts';
 import { leaderChanges, stepDownTime } from './rules/leaders.ts';
@@ -67,18 +65,8 @@ const linearizableLists: Checker = {
   },
 };
 
-/** A node may exit on damaged files, or when it learns of its removal, even from its log after it has joined again. */
-const noCrashes = ({ promises, service }: Given<Promises>): Checker => ({
-  name: 'crashes',
-  check(history) {
-    const { acceptedCrashes = [] } = service.scenario;
-    const removals = hooksOf(history).filter(({ options }) => options.action === 'leave');
-    const mayExit = ({ node, at }: NodeEvent): boolean =>
-      acceptedCrashes.includes(node) ||
-      acceptedCrashes.includes(serviceOf(node)) ||
-      damagedMinority(history, promises, at).includes(node) ||
-      removals.some(({ options, from }) => options.input === node && from <= at);
-    const events = history.events.filter((event) => event.kind !== 'crashed' || !mayExit(event));
-    return crashes().check({ ...history, events });
-  },
-});
+const noCrashes = ({ promises, service }: Given<Promises>): Checker =>
+  crashesUnder({
+    acceptedCrashes: service.scenario.acceptedCrashes,
+    steps: { mayStayDown: (history) => damagedMinority(history, promises) },
+  });

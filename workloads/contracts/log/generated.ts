@@ -1,4 +1,5 @@
 import { milliseconds } from '#harness/core/model/define';
+import { runsWith } from '#harness/core/model/revision';
 import type { StepControls } from '#harness/core/model/steps';
 import type { NodeId, Operation } from '#harness/core/model/types';
 import { maxOf } from '../../lib/sorted.ts';
@@ -30,7 +31,6 @@ export const generated = scenario({
     ...nemesesOfDamage(promises),
     ...new Set([...survivedCrashes(promises), ...(promises.failsOver ? ['kill', ...nemesesOfReplicas] : [])]),
   ],
-  changesMembers: true,
   steps(log) {
     const { random, promises } = log;
     const repeats = promises.deduplicates !== undefined && turnsOn(random);
@@ -64,7 +64,8 @@ export const generated = scenario({
       replicas: promises.failsOver && log.cluster.nodes.length > 1 ? replicasOf(log) : undefined,
       crashes: {
         targets: () => ['all', ...(promises.failsOver ? log.cluster.nodes : [])],
-        nemeses: () => crashesAmidWrites(log),
+        nemeses: () =>
+          runsWith('powerAtSites', log.soFar().header) ? survivedCrashes(promises) : crashesAmidWrites(log),
         hooksAt: () => Object.fromEntries(log.hooks.map((trim) => ['trim', trim])),
       },
       async verify() {

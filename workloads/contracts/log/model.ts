@@ -9,15 +9,14 @@
  *     append b  offset 2
  *     poll 1    [2: b]
  */
-import { crashes } from '#checkers/availability/crashes';
-import type { History, Nanos, NodeEvent, NodeId } from '#harness/core/model/types';
+import { crashesUnder } from '#checkers/availability/crashes';
+import type { Fault, History, Nanos, NodeId } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { runningMax } from '../../lib/sorted.ts';
 import type { Given } from '../parts/definition.ts';
 import { endOf, injected, isOk } from '../parts/history.ts';
 import { damagedMinority } from '../parts/minority.ts';
 import { unrepairedNodes } from '../parts/recovery.ts';
-import { removalsOf } from '../parts/replicas/membership.ts';
 import type { Promises } from './options.ts';
 import { lossPerBitFlip } from './rules/losses.ts';
 import { appendsOf } from './rules/records.ts';
@@ -25,33 +24,36 @@ import { oneSequence } from './rules/sequence.ts';
 
 export const model = ({ promises, service }: Pick<Given<Promises>, 'promises' | 'service'>): Checker[] => [
   oneSequence(promises),
-  ...(service.scenario.acceptedCrashes ? [] : [staysUp(promises)]),
+  staysUp({ promises, service }),
   ...(promises.detectsDamage ? [lossPerBitFlip(promises)] : []),
 ];
 
-/** Any power loss during an append may tear its write. */
+/**
+ * A power loss during an append may tear its write, except at a crash site in the simulator. A node that acknowledges a later
+ * append has got over that.
+ */
 export function mayRefuse(history: History, promises: Promises): readonly NodeId[] {
+  const appends = appendsOf(history);
   const lastEnd = runningMax(
-    appendsOf(history).filter((one) => !isOk(one)),
+    appends.filter((one) => !isOk(one)),
     endOf,
   );
-  const cuts = promises.repairsTornWrites ? [] : injected(history, 'power');
-  const tearing = cuts.filter(({ from, until }) => lastEnd(({ calledAt }) => calledAt < until) >= from);
-  return [...new Set([...unrepairedNodes(history, promises), ...tearing.flatMap(({ nodes }) => nodes)])];
+  const isPowerCut = ({ nemesis, options }: Fault): boolean =>
+    nemesis === 'power' || (options.by === 'power' && options.tears !== 'no');
+  const cuts = promises.repairsTornWrites ? [] : injected(history, 'power', 'crash-point').filter(isPowerCut);
+  const hasGoneOn = (node: NodeId, since: Nanos): boolean =>
+    appends.some((one) => one.node === node && one.calledAt >= since && isOk(one));
+  const torn = cuts
+    .filter(({ from, until }) => lastEnd(({ calledAt }) => calledAt < until) >= from)
+    .flatMap(({ nodes, until }) => nodes.filter((node) => !hasGoneOn(node, until)));
+  return [...new Set([...unrepairedNodes(history, promises), ...torn])];
 }
 
-const staysUp = (promises: Promises): Checker => ({
-  name: 'crashes',
-  check(history) {
-    const removals = removalsOf(history);
-    // A node may exit whenever it learns of its removal, even after it has been added again.
-    const wasRemoved = (node: NodeId, at: Nanos): boolean =>
-      removals.some(({ nodes, from }) => nodes.includes(node) && from <= at);
-    const isRefusal = ({ kind, node, at }: NodeEvent): boolean =>
-      kind === 'crashed' &&
-      (wasRemoved(node, at) ||
-        damagedMinority(history, promises, at).includes(node) ||
-        mayRefuse({ ...history, faults: history.faults.filter(({ from }) => from <= at) }, promises).length > 0);
-    return crashes().check({ ...history, events: history.events.filter((event) => !isRefusal(event)) });
-  },
-});
+const staysUp = ({ promises, service }: Pick<Given<Promises>, 'promises' | 'service'>): Checker =>
+  crashesUnder({
+    acceptedCrashes: service.scenario.acceptedCrashes,
+    steps: {
+      mayRefuse: (history) => mayRefuse(history, promises),
+      mayStayDown: (history) => damagedMinority(history, promises),
+    },
+  });

@@ -138,7 +138,7 @@ export interface Need<Promises> {
   isMet(given: Given<Promises>): boolean;
 }
 
-type Tuning = 'workloadOptions' | 'concurrency' | 'rate' | 'settle' | 'leastSuccess' | 'acceptedCrashes';
+type Tuning = 'workloadOptions' | 'concurrency' | 'rate' | 'settle' | 'leastSuccess';
 
 /** A scenario for one set of promises. */
 export interface Plan extends Partial<Pick<Scenario, Tuning>> {

@@ -1,4 +1,5 @@
 /** Reports whether a service worked again at the end of a scenario, and says when it may refuse to. */
+
 import { damagedNodes } from '#harness/core/measure/deaths';
 import { formatCount, formatDuration } from '#harness/core/measure/format';
 import { recoveryAnomalies } from '#harness/core/measure/no-recovery';
@@ -8,9 +9,11 @@ import { runsWith } from '#harness/core/model/revision';
 import { type RecoveryOutcome, recoveryNote } from '#harness/core/model/steps';
 import type { History, NodeId } from '#harness/core/model/types';
 import { type Anomaly, abstained, type Checker, invalid, measured, unknown, valid } from '#harness/core/model/verdict';
+import { longOutage } from '#workloads/search/long-outage';
 import { endOf, errorOf, hasExited, injected, isOk } from './history.ts';
 import { noiseOf, notesOf } from './limits.ts';
 import { withoutToleratedDamage } from './minority.ts';
+import { finalExitsOf } from './restarts.ts';
 
 const name = 'restart';
 
@@ -39,6 +42,10 @@ export const recovered = (mayRefuse: (history: History) => readonly NodeId[]): C
     return valid(name, `requests that succeeded in the recovery phase: ${formatCount(requests.filter(isOk).length)}`);
   },
 });
+
+/** Times the outages between the faults of a search. A node that has exited for good, or may refuse, is left to the recovery phase. */
+export const servesAfterRounds = (mayRefuse: (history: History) => readonly NodeId[]): Checker =>
+  longOutage({ noiseOf, isExcepted: (history) => mayRefuse(history).length > 0 || finalExitsOf(history).length > 0 });
 
 /** With more noise than this, a timeout proves nothing. */
 const busyHost = milliseconds(500);

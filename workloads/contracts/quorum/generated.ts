@@ -34,7 +34,6 @@ export const generated = scenario({
     ...(promises.toleratesClockSkew ? ['clock'] : []),
   ],
   timeouts: 0,
-  changesMembers: true,
   steps(store) {
     const { promises, has, faultRandom: random, now, soFar } = store;
     let verifiedAt = 0;

@@ -3,10 +3,12 @@
  * Each round also watches the node, and so finds the sites for the next ones.
  */
 
+import { exemptionNote } from '#harness/core/exemptions/exemptions';
 import type { CrashSite, SiteWatch } from '#harness/core/faults/crash-sites';
 import { isOk } from '#harness/core/measure/outcomes';
 import type { Interval } from '#harness/core/measure/phases';
 import { milliseconds, seconds } from '#harness/core/model/define';
+import { runsWith } from '#harness/core/model/revision';
 import type { InjectedFault, StepControls } from '#harness/core/model/steps';
 import type { JsonObject, NodeId } from '#harness/core/model/types';
 import { assert } from '#harness/core/util/errors';
@@ -103,11 +105,14 @@ export function whyNoCrashSite(controls: StepControls, search: SiteSearch): stri
 
 function nemesesOf(controls: StepControls, crashes: Crashes): string[] {
   const survived = crashes.nemeses();
-  // A simulated power cut tears unsynced writes, and just before a sync there always are some.
-  const mayCutPower = controls.cluster.world !== 'sim' || survived.includes('torn-write');
+  const mayCutPower = runsWith('powerAtSites', controls.soFar().header) || !mustNotTear(controls, crashes);
   const wanted = mayCutPower ? ['kill', 'power'] : ['kill'];
   return wanted.filter((nemesis) => survived.includes(nemesis) && canInject(controls, nemesis));
 }
+
+/** A simulated power cut tears unsynced writes, and just before a sync there always are some. */
+const mustNotTear = ({ cluster }: StepControls, crashes: Crashes): boolean =>
+  cluster.world === 'sim' && !crashes.nemeses().includes('torn-write');
 
 const targetsOf = ({ crashes, watched, ledger }: SiteSearch): string[] =>
   crashes.targets().filter((target) => !watched.has(target) || ledger.hasSites(target));
@@ -246,16 +251,15 @@ async function crashAtAny(
   return crash;
 }
 
-function drawCrash(
-  { controls: { faultRandom: random }, nemeses }: CrashRound,
-  sites: readonly CrashSite[],
-): JsonObject {
+function drawCrash({ search, controls, nemeses }: CrashRound, sites: readonly CrashSite[]): JsonObject {
+  const { faultRandom: random } = controls;
   // A kill leaves the same files before a sync as after it.
   const needsPower = nemeses.includes('power') && sites.every(({ call }) => call === 'sync');
   const by = needsPower ? 'power' : random.pick(nemeses);
+  const crash = { by, ...(by === 'power' && mustNotTear(controls, search.crashes) && { tears: 'no' }) };
   if (random.chance(shares.untilAcknowledged))
-    return { by, holdMs: times.longestHold / 1e6, holdUntil: 'acknowledgement' };
-  return { by, holdMs: Math.round(timeUpTo(random, times.longestHold) / 1e6) };
+    return { ...crash, holdMs: times.longestHold / 1e6, holdUntil: 'acknowledgement' };
+  return { ...crash, holdMs: Math.round(timeUpTo(random, times.longestHold) / 1e6) };
 }
 
 async function observe(round: CrashRound, phase: Phase): Promise<undefined> {
@@ -263,10 +267,19 @@ async function observe(round: CrashRound, phase: Phase): Promise<undefined> {
   await collectSites(round, phase);
 }
 
-async function collectSites({ search, watch }: CrashRound, phase: Phase): Promise<void> {
+/** A crash before the file is created or removed leaves no empty one. */
+function isOfEmptyPidFile({ name, call }: CrashSite, { soFar }: StepControls): boolean {
+  const mayBeEmpty = call === 'write' || call === 'sync' || !runsWith('narrowExemptions', soFar().header);
+  return mayBeEmpty && /\.pid( |$)/.test(name);
+}
+
+async function collectSites({ search, controls, watch }: CrashRound, phase: Phase): Promise<void> {
   const { sites, lateStarts } = await watch.report();
-  const spared = search.crashes.sparesPidFiles ? sites.filter(({ name }) => /\.pid( |$)/.test(name)) : [];
-  for (const { name } of spared) search.spared.add(name);
+  const spared = search.crashes.sparesPidFiles ? sites.filter((site) => isOfEmptyPidFile(site, controls)) : [];
+  for (const { name } of spared) {
+    if (!search.spared.has(name)) controls.note(exemptionNote, 'pid-file');
+    search.spared.add(name);
+  }
   search.ledger.see(
     phase,
     sites.filter((site) => !spared.includes(site)),

@@ -1,6 +1,7 @@
 /** The moves that drop or delay some of the messages between nodes, or to clients. */
 
 import { percent } from '#harness/core/measure/format';
+import { milliseconds } from '#harness/core/model/define';
 import type { NodeId } from '#harness/core/model/types';
 import { whileReading } from '../load.ts';
 import { type MoveContext, type MoveOf, presentNodes, without } from '../play/state.ts';
@@ -68,8 +69,10 @@ export async function holdMessages(context: MoveContext): Promise<void> {
 
 export async function slowDown({ round, search, tell }: MoveContext, { byMs }: MoveOf<'slow'>): Promise<void> {
   if (round.slowLinks !== undefined) return;
-  round.slowLinks = await search.tryInject('slow', { target: 'all', meanMs: byMs, jitterMs: 0 });
-  if (round.slowLinks !== undefined) tell(`all links become slower by ${byMs} ms`);
+  const fault = await search.tryInject('slow', { target: 'all', meanMs: byMs, jitterMs: 0 });
+  if (fault === undefined) return;
+  round.slowLinks = { ...fault, by: milliseconds(byMs) };
+  tell(`all links become slower by ${byMs} ms`);
 }
 
 export async function loseAnswers(

@@ -6,6 +6,7 @@ import type { Random } from '#harness/core/util/random';
 import type { Replicas } from '../generation.ts';
 import { rejoin } from '../moves/members.ts';
 import { cutOff } from '../moves/outages.ts';
+import { despiteBackoff } from './backoff.ts';
 import { makeLead } from './handover.ts';
 import { haveAnswersDiffered, readAt, readServingNodes, servesReads } from './reading.ts';
 import { awaitWrite, awaitWriteAndAskAbsent, insistOnWrite, tryWrite } from './serving.ts';
@@ -20,7 +21,7 @@ export async function endRound(round: RoundState, ending: Ending, start: Nanos, 
   // Without a leader, nothing shows whether a removal without an answer took effect.
   if (round.removal?.isCertain || !replicas?.electsLeader) await requireAllMembers(round);
   if (replicas?.electsLeader) await awaitLeader(round);
-  await verify?.();
+  if (verify !== undefined) await despiteBackoff(search, verify());
   if (replicas === undefined) return;
   const firstReadAt = search.now();
   const [firstRead] = await readServingNodes(search, replicas, round.removal?.node);

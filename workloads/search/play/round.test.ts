@@ -31,6 +31,7 @@ it.each([
     onceRemoved: new Set(),
     now: () => time,
     note() {},
+    soFar: () => ({ header: {} }),
     async sleep(duration: number) {
       time += duration;
     },

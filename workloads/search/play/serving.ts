@@ -1,16 +1,16 @@
 /** Waits until some nodes acknowledge a write, with as few requests as will do. Each one that gets through changes their logs. */
 
+import { exemptionNote } from '#harness/core/exemptions/exemptions';
 import { lastChangeOf } from '#harness/core/measure/deaths';
 import { formatDuration } from '#harness/core/measure/format';
 import { isOk } from '#harness/core/measure/outcomes';
-import { injectedFaults } from '#harness/core/measure/phases';
-import { milliseconds, seconds } from '#harness/core/model/define';
-import { hookFault } from '#harness/core/model/steps';
+import { milliseconds } from '#harness/core/model/define';
+import { runsWith } from '#harness/core/model/revision';
 import type { Nanos, NodeId, Operation } from '#harness/core/model/types';
 import { stepNote } from '#harness/core/search/round';
+import { endBackoff } from './backoff.ts';
 import { reportsLeaders } from './leaders.ts';
 import { majorityOf, presentNodes, type RoundState, type Search, without } from './state.ts';
-import { nameOf } from './words.ts';
 
 const pollInterval = milliseconds(20);
 const shortestPause = milliseconds(200);
@@ -75,30 +75,28 @@ export async function insistOnWrite(round: RoundState, among: readonly NodeId[])
   if (write !== undefined || limit === undefined) return write;
   round.load.stop();
   await round.disruptions.settle();
-  await endBackoff(round.search, among);
+  if (await endUnpromisedDelay(round)) {
+    const onFastLinks = await tryWrite(round, among);
+    if (onFastLinks !== undefined) {
+      round.search.note(exemptionNote, 'unpromised-delay');
+      return onFastLinks;
+    }
+  }
+  await endBackoff(round.search, among, limit);
   return tryWrite(round, among, limit);
 }
 
-/** From this long after the first fault, TCP's backoff may keep a connection silent for as long again. */
-const longSilence = seconds(15);
-
-/**
- * TCP doubles its pause after each lost packet, up to two minutes. So after outages in a row, connected nodes may not hear each other
- * through no fault of their own. This resets their connections, unless the outages have been too short for that.
- */
-async function endBackoff(search: Search, nodes: readonly NodeId[]): Promise<void> {
-  const { cluster, soFar, now, tryInject } = search;
-  const first = injectedFaults(soFar()).find(({ nemesis }) => nemesis !== hookFault && nemesis !== 'slow');
-  const usesTcp = cluster.world !== 'sim' || cluster.simulatesPrograms;
-  if (!usesTcp || first === undefined || now() - first.from < longSilence) return;
-  const resets = await Promise.all(nodes.map((target) => tryInject('reset', { target })));
-  await Promise.all(resets.map((reset) => reset?.heal()));
-  if (resets.some((reset) => reset !== undefined)) {
-    search.note(
-      stepNote,
-      `The connections of ${nameOf(search, nodes)} are reset, because TCP may still be backing off.`,
-    );
-  }
+/** A round trip on slow links may exceed a timeout of the service. Resolves to whether there was such a delay. */
+async function endUnpromisedDelay(round: RoundState): Promise<boolean> {
+  const { search, slowLinks } = round;
+  const tolerated = search.generation.replicas?.toleratedDelay ?? 0;
+  if (slowLinks === undefined || slowLinks.by <= tolerated) return false;
+  if (!runsWith('narrowExemptions', search.soFar().header)) return false;
+  round.slowLinks = undefined;
+  await slowLinks.heal();
+  const reason = '`toleratedDelay` does not cover it';
+  search.note(stepNote, `No write succeeds, so the delay of ${formatDuration(slowLinks.by)} ends: ${reason}.`);
+  return true;
 }
 
 /** Waits for a write of the nodes that are present. If they are a connected majority that must serve but does not, the run gives up. */
@@ -110,7 +108,12 @@ export async function awaitWrite(round: RoundState): Promise<Operation | undefin
   const limit = replicas?.provesOutageAfter;
   const areConnected = disruptions.active.every(({ kind, nemesis }) => kind === 'outage' && nemesis !== 'drip');
   const members = without(present, [removal?.node, search.damaged]).filter((node) => !hasExited(search, node));
-  if (limit === undefined || !areConnected || members.length < majorityOf(search)) return tryWrite(round, present);
+  if (limit === undefined || members.length < majorityOf(search)) return tryWrite(round, present);
+  if (!areConnected) {
+    const despiteLinks = await tryWrite(round, present);
+    if (despiteLinks === undefined) search.note(exemptionNote, 'broken-links');
+    return despiteLinks;
+  }
   // A node whose removal is in doubt need not serve, but may be the leader.
   const write = await insistOnWrite(round, present);
   return write ?? search.giveUp(`${members.join(', ')} acknowledged no write within ${formatDuration(limit)}`);

@@ -36,7 +36,7 @@ export interface RoundState {
   readonly load: RoundLoad;
   /** The hooks whose calls have not ended. */
   readonly openHooks: Set<string>;
-  slowLinks?: InjectedFault | undefined;
+  slowLinks?: (InjectedFault & { readonly by: Nanos }) | undefined;
   /** The node that a step has asked to remove. Unless the answer was a success, it may still be a member. */
   removal?: { readonly node: NodeId; isCertain: boolean } | undefined;
   /** When the last move was made. The report omits skipped steps, but includes the time that they waited. */

@@ -1,8 +1,10 @@
 /** Faults that kill, stop, pause or upgrade containers. `nodes/lifecycle.ts` restarts them. */
+
 import type { ActiveFault, Cluster, Inspection } from '#harness/core/faults/cluster';
 import type { FaultTable } from '#harness/core/faults/faults';
 import type { Evidence, NodeEvent, NodeId } from '#harness/core/model/types';
 import { errorMessage } from '#harness/core/util/errors';
+import { crashWhileStopping } from '../../common/exit-event.ts';
 import { reasonOf } from '../engine/engine.ts';
 import type { ContainerNode } from '../nodes/container-node.ts';
 import { runHooks } from '../nodes/exec.ts';
@@ -29,6 +31,12 @@ export function processFaults(
   );
   const { nodeOf, activeFault } = injector;
 
+  const stop = (node: ContainerNode): Promise<Evidence> =>
+    stopGracefully(node, (code) => {
+      const crash = crashWhileStopping(code, node.lastOutput());
+      if (crash !== undefined) parts.recorder.event({ at: parts.now(), node: node.id, ...crash });
+    });
+
   const takeDownEach = async (
     ids: readonly NodeId[],
     kind: NodeEvent['kind'],
@@ -53,7 +61,7 @@ export function processFaults(
    */
   const moveTo = async (id: NodeId, image: string): Promise<Evidence> => {
     const node = nodeOf(id);
-    const stopped = await takeDown(id, 'stopped', stopGracefully);
+    const stopped = await takeDown(id, 'stopped', stop);
     const recreation = serialized(id, async (): Promise<Evidence> => {
       await node.remake(image);
       const places = [...parts.nodes.values()].map(
@@ -93,7 +101,7 @@ export function processFaults(
       });
     },
     kill: ({ nodes }) => takeDownEach(nodes, 'killed', ({ id }) => agent.prove({ do: 'kill', node: id })),
-    stop: ({ nodes }) => takeDownEach(nodes, 'stopped', stopGracefully),
+    stop: ({ nodes }) => takeDownEach(nodes, 'stopped', stop),
     wipe: ({ nodes }) =>
       hitDisks(nodes, 'killed', ({ id }) => agent.prove({ do: 'wipe', node: id, folder: folderOf(id) })),
     'disk-rot': ({ nodes, corruption }) =>
@@ -157,7 +165,7 @@ async function pauseNodes(
   });
 }
 
-async function stopGracefully(node: ContainerNode): Promise<Evidence> {
+async function stopGracefully(node: ContainerNode, onExit: (code: number) => void): Promise<Evidence> {
   const { id, container } = node;
   const before = await container.inspect();
   if (!before.State.Running) return { took: true, how: `${id} was not running` };
@@ -168,6 +176,7 @@ async function stopGracefully(node: ContainerNode): Promise<Evidence> {
     if ((await container.inspect()).State.Running) throw error;
   });
   const { Running, ExitCode } = (await container.inspect()).State;
+  if (!Running) onExit(ExitCode);
   const outcome = Running
     ? 'is still running'
     : `exited after ${Math.round(performance.now() - began)} ms with code ${ExitCode}`;

@@ -10,6 +10,7 @@ import type { WorldOptions } from '#harness/core/model/world';
 import { createSecrets } from '#harness/core/secrets/secrets';
 import { traceName } from '#harness/core/trace/trace';
 import type { HarnessError } from '#harness/core/util/errors';
+import { exitEventOf } from '../../common/exit-event.ts';
 import { helperExitError, mayFinish } from '../../common/helpers.ts';
 import { createHeldLog, createNodeLog } from '../../common/node-log.ts';
 import { createTraceRecorder } from '../../common/trace-recorder.ts';
@@ -84,11 +85,8 @@ export function createLogCollector(
         clock.act();
         return;
       }
-      // Restarting until a dependency is up is part of a normal start.
-      if (restarts && clock.now() === 0) return;
-      const name = lastOutput === '' ? 'the process exited without output' : lastOutput;
-      const restart = restarts ? { data: { restartedAfterCode: code } } : {};
-      if (!clock.isOver()) recorder.event({ at: clock.sinceBegin(at), node, kind: 'crashed', name, ...restart });
+      const event = exitEventOf({ code, lastOutput, restarts, isStartingUp: clock.now() === 0 });
+      if (!clock.isOver()) recorder.event({ at: clock.sinceBegin(at), node, ...event });
     },
   };
   return {

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type Duplex, PassThrough } from 'node:stream';
 import type Docker from 'dockerode';
 import { createLineSplitter, type LineSplitter } from '#harness/core/util/lines';
-import { lastOutputOf, recentLineCount } from '../../common/last-output.ts';
+import { addRecentLine, lastOutputOf } from '../../common/last-output.ts';
 import type { Engine } from '../engine/engine.ts';
 
 /** The output of one process. */
@@ -70,7 +70,7 @@ export function createOutput(
           }
           const redacted = redact(text);
           count++;
-          last = [...last.slice(1 - recentLineCount), redacted];
+          addRecentLine(last, redacted);
           listener.output(redacted);
         });
         follow(input, splitter);

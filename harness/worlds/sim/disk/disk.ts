@@ -41,8 +41,8 @@ export interface SimDisk extends Disk {
   link(from: string, to: string): void;
   /** All names of a file, or undefined if it has never had a hard link. */
   linksTo(content: FileContent): readonly string[] | undefined;
-  /** Discards unsynced data at random and reports what happened to it. */
-  powerCut(): PowerLoss;
+  /** Discards unsynced data at random, or all of it without `tears`, and reports what happened to it. */
+  powerCut(tears?: boolean): PowerLoss;
   /** The fault stays active until it is removed. */
   inject(fault: DiskFault): void;
   heal(fault: DiskFault): void;
@@ -164,11 +164,11 @@ export function createDisk(scheduler: Scheduler, random: Random, options: DiskOp
     },
     find: (name) => directory.find(name)?.content,
     contents: directory.contents,
-    powerCut() {
+    powerCut(tears = true) {
       epoch++;
       const total = { sectors: 0, survived: 0, torn: 0, vanished: 0, undone: directory.powerCut(random) };
       for (const { content } of directory.files()) {
-        const loss = content.powerCut(random, options);
+        const loss = content.powerCut(random, tears ? options : { survive: 0, tear: 0 });
         total.sectors += loss.sectors;
         total.survived += loss.survived;
         total.torn += loss.torn;

@@ -8,7 +8,7 @@
 import timers from 'node:timers';
 import { formatCount, formatDuration } from '#harness/core/measure/format';
 import type { NodeId } from '#harness/core/model/types';
-import { HarnessError } from '#harness/core/util/errors';
+import { BusyNode } from '#harness/core/util/errors';
 import { noteEventEnd, noteEventStart } from '../activity.ts';
 import { TooManyEvents } from '../event-loop.ts';
 import type { Scheduler } from '../scheduler.ts';
@@ -35,6 +35,8 @@ export class ProgramLoop implements ErrorCatcher {
   /** The process whose event or drain is running. */
   current: Runnable | undefined;
   events = 0;
+  /** Is told of each event before it runs, and may end the run by throwing. */
+  watch: ((node: NodeId, number: number) => void) | undefined;
   private readonly scheduler: Scheduler;
   private readonly maxEvents: number;
   private failure: { readonly error: unknown } | undefined;
@@ -79,9 +81,10 @@ export class ProgramLoop implements ErrorCatcher {
   /** Runs `action` as an event of `process`. A scheduler entry may call this once, as its last step. */
   enter(process: Runnable, action: () => void): void {
     this.countEvent(process);
+    this.watch?.(process.id, this.events);
     this.current = process;
     // A server has a limit of its own.
-    if (process.running.usesMicrotasks) noteEventStart(process.id);
+    if (process.running.usesMicrotasks) noteEventStart(process.id, this.events);
     try {
       process.running.enter(action);
     } catch (error) {
@@ -165,11 +168,10 @@ export class ProgramLoop implements ErrorCatcher {
       this.instant = this.scheduler.now;
       this.eventsInInstant = 0;
     } else if (++this.eventsInInstant > maxEventsPerInstant) {
-      throw new HarnessError({
-        code: 'bad-input',
-        message: `${id} is in a busy loop: ${formatCount(maxEventsPerInstant)} events ran at ${formatDuration(this.instant)} after boot without any time passing.`,
-        hint: 'Code takes no time in the simulator. Make the loop wait for a timer, or run the test with `-w docker`.',
-      });
+      throw new BusyNode(
+        `${id} is in a busy loop: ${formatCount(maxEventsPerInstant)} events ran at ${formatDuration(this.instant)} after boot without any time passing.`,
+        'Code takes no time in the simulator. Make the loop wait for a timer, or run the test with `-w docker`.',
+      );
     }
   }
 }

@@ -53,6 +53,9 @@ export async function createProgramWorld(
   const kernel = createKernel({ ...options, clock }, deployed.length + 1);
   const { scheduler, loop } = kernel;
   const clients = createClients(kernel, deployment.clients);
+  const { watchEvents } = options;
+  const watched = { now: clients.now, soFar: recorder.soFar };
+  loop.watch = watchEvents && ((node, number) => watchEvents(node, number, watched));
   const logs = createLogs(options, deployment, clients);
   const tasks = createTasks(options);
   const caveats = createCaveats(options, clients, logs);

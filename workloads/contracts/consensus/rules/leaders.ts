@@ -2,7 +2,6 @@
 import { takeoversOf } from '#checkers/coordination/leadership';
 import { formatDuration } from '#harness/core/measure/format';
 import type { Interval } from '#harness/core/measure/phases';
-import { milliseconds } from '#harness/core/model/define';
 import type { Fault, History, NodeId } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { countWhile } from '#workloads/lib/sorted';
@@ -13,7 +12,7 @@ import { limit, type Measurement, noiseOf } from '../../parts/limits.ts';
 import { damagedMinority } from '../../parts/minority.ts';
 import { mayMeetRecovery } from '../../parts/rows/timeline.ts';
 import type { Promises } from '../options.ts';
-import { disruptionsOf, isUpdate, meetsHealthyGroup, nodesLostTo, type Period, periodsOf } from './periods.ts';
+import { delayOf, disruptionsOf, isUpdate, meetsHealthyGroup, nodesLostTo, type Period, periodsOf } from './periods.ts';
 
 type Stability = 'stableLeader' | 'toleratedDelay';
 
@@ -78,11 +77,9 @@ function stableSpansOf(history: History, promise: Stability, { promises, service
   const { electionTimeout, toleratedDelay = 0 } = promises;
   const faults = [...disruptionsOf(history), ...injected(history, 'slow')].sort((a, b) => a.from - b.from);
   function isCovered(fault: Fault): boolean {
-    const { nemesis, options, from } = fault;
+    const { nemesis, from } = fault;
     const leader = leaderAt(history, from);
-    if (promise === 'toleratedDelay') {
-      return nemesis === 'slow' && milliseconds(Number(options.meanMs) + Number(options.jitterMs)) <= toleratedDelay;
-    }
+    if (promise === 'toleratedDelay') return nemesis === 'slow' && delayOf(fault) <= toleratedDelay;
     const lost = new Set([...nodesLostTo(fault, service.clientNodes), ...damagedMinority(history, promises, from)]);
     const isMinority = lost.size < service.clientNodes.length / 2;
     return nemesis === 'partition' && isMinority && leader !== undefined && !lost.has(leader);

@@ -15,7 +15,15 @@ import { recoveryTime } from '../../parts/restarts.ts';
 import { mayMeetRecovery, overlaps } from '../../parts/rows/timeline.ts';
 import { headroom } from '../../parts/unpromised.ts';
 import type { Promises } from '../options.ts';
-import { disruptionsOf, isUpdate, meetsHealthyGroup, nodesLostTo, type Period, periodsOf } from './periods.ts';
+import {
+  disruptionsOf,
+  isUpdate,
+  meetsHealthyGroup,
+  nodesLostTo,
+  type Period,
+  periodsOf,
+  unpromisedDelays,
+} from './periods.ts';
 
 interface Outage extends Interval {
   readonly operations: readonly number[];
@@ -74,7 +82,7 @@ export const failoverTime = (given: Given<Promises>): Checker =>
 function failoversOf(history: History, given: Given<Promises>): (Measurement & Outage)[] {
   const { service } = given;
   const { electionTimeout } = given.promises;
-  const disruptions = disruptionsOf(history);
+  const disruptions = [...disruptionsOf(history), ...unpromisedDelays(history, given.promises.toleratedDelay)];
   return undamagedPeriodsOf(history, given).flatMap((period) => {
     const [loss] = period.faults;
     if (loss === undefined || mayMeetRecovery(history, loss)) return [];
@@ -98,7 +106,7 @@ function failoversOf(history: History, given: Given<Promises>): (Measurement & O
 
 /** Lists the periods, with only the undamaged nodes in their majorities. */
 function undamagedPeriodsOf(history: History, { promises, service: { clientNodes } }: Given<Promises>): Period[] {
-  return periodsOf(history, clientNodes).map((period) => {
+  return periodsOf(history, clientNodes, unpromisedDelays(history, promises.toleratedDelay)).map((period) => {
     const damaged = damagedMinority(history, promises, period.from);
     const left = period.majority.filter((node) => !damaged.includes(node));
     return { ...period, majority: left.length > clientNodes.length / 2 ? left : [] };

@@ -2,10 +2,12 @@
 
 import { isOk } from '#harness/core/measure/outcomes';
 import type { Interval } from '#harness/core/measure/phases';
+import { milliseconds } from '#harness/core/model/define';
+import { runsWith } from '#harness/core/model/revision';
 import type { Fault, History, Nanos, NodeId, Operation } from '#harness/core/model/types';
 import { calledIn, leaderAt } from '#workloads/lib/timeline';
 import type { Injected } from '../../parts/history.ts';
-import { endOf } from '../../parts/history.ts';
+import { endOf, injected } from '../../parts/history.ts';
 import { callsOf, hasSucceeded } from '../../parts/hooks.ts';
 import { faultsAndHooksOf, isActive, isHook } from '../../parts/rows/timeline.ts';
 
@@ -28,8 +30,17 @@ export const disruptionsOf = (history: History): Injected[] =>
       : !['lull', 'slow'].includes(fault.nemesis),
   );
 
-export function periodsOf(history: History, members: readonly NodeId[]): Period[] {
-  const all = disruptionsOf(history).filter((fault) => !isHook(fault));
+/** The delays of links that `toleratedDelay` does not cover. */
+export function unpromisedDelays(history: History, toleratedDelay: Nanos = 0): Injected[] {
+  if (!runsWith('narrowExemptions', history.header)) return [];
+  return injected(history, 'slow').filter((fault) => delayOf(fault) > toleratedDelay);
+}
+
+export const delayOf = ({ options }: Fault): Nanos => milliseconds(Number(options.meanMs) + Number(options.jitterMs));
+
+/** @param delays no majority is connected during these */
+export function periodsOf(history: History, members: readonly NodeId[], delays: readonly Injected[] = []): Period[] {
+  const all = [...disruptionsOf(history).filter((fault) => !isHook(fault)), ...delays];
   const changes = new Set([0, ...all.flatMap(({ from, until }) => [from, until])]);
   const starts = [...changes].filter(Number.isFinite).sort((a, b) => a - b);
   const absences = absencesOf(history);
@@ -49,6 +60,7 @@ export function nodesLostTo({ nemesis, nodes, options }: Fault, members: readonl
   if (nodes.some((node) => !members.includes(node))) return members;
   // A leader that can still send keeps the others from electing a new one, until it is paused.
   if (nemesis === 'drip' || nemesis === 'stall') return members;
+  if (nemesis === 'slow') return members;
   if (nemesis !== 'partition') return nodes;
   // Raft need not make progress while links are cut only in one direction, or only between some nodes.
   if (options.side === undefined) return members;

@@ -1,9 +1,10 @@
 /** Checks that terms only grow. Voters that forget their term need not repeat one, but they do elect a leader for an older one. */
 
 import { type Reign, reignsOf } from '#checkers/coordination/leadership';
+import { exempting } from '#harness/core/exemptions/exemptions';
 import { episodesOf } from '#harness/core/measure/episodes';
 import { formatDuration } from '#harness/core/measure/format';
-import type { Observation, Operation } from '#harness/core/model/types';
+import type { History, Observation, Operation } from '#harness/core/model/types';
 import { type Anomaly, abstained, type Checker, invalid, valid } from '#harness/core/model/verdict';
 import { groupsOf } from '#harness/core/util/groups';
 import { maxOf } from '#workloads/lib/sorted';
@@ -34,40 +35,39 @@ export const growingTerms: Checker = {
 };
 
 /** Hides from a rule that a damaged or erased node claims a term from before its damage. If that harms data, other rules fail. */
-export const exceptForgottenTerms = (rule: Checker, promises: Promises): Checker => ({
-  ...rule,
-  check(history) {
+export const exceptForgottenTerms = (rule: Checker, promises: Promises): Checker =>
+  exempting('forgotten-term', rule, (history) => {
     const damages = toleratedDamage(history, promises).map(({ nodes, from }) => {
       const terms = history.observations.filter(({ at }) => at < from).flatMap(({ leads }) => leads?.term ?? []);
       return { nodes, from, lastTerm: maxOf(terms) };
     });
-    if (damages.length === 0) return rule.check(history);
-    const isForgotten = ({ node, at, leads }: Observation): boolean =>
-      damages.some(({ nodes, from, lastTerm }) => nodes.includes(node) && at > from && Number(leads?.term) <= lastTerm);
-    return rule.check({ ...history, observations: history.observations.filter((sample) => !isForgotten(sample)) });
-  },
-});
+    return withoutSamples(history, ({ node, at, leads }) =>
+      damages.some(({ nodes, from, lastTerm }) => nodes.includes(node) && at > from && Number(leads?.term) <= lastTerm),
+    );
+  });
 
 /**
  * Hides from a rule a second claim to a term, if the search stopped that leader before it could commit anything. A status page may give
  * the term of the last applied entry, as etcd's does, and such a leader then never shows its own.
  */
-export const exceptUnprovenTerms = (rule: Checker, isWrite = isUpdate): Checker => ({
-  ...rule,
-  check(history) {
-    const episodes = episodesOf(history);
-    if (episodes[0]?.round === undefined) return rule.check(history);
+export const exceptUnprovenTerms = (rule: Checker, isWrite = isUpdate): Checker =>
+  exempting('lagging-term', rule, (history) => {
+    if (episodesOf(history)[0]?.round === undefined) return history;
     const unproven = groupsOf(
       reignsOf(history).filter(({ term }) => term !== undefined),
       ({ term }) => String(term),
     )
       .flatMap((ofTerm) => ofTerm.slice(1))
       .filter((reign) => !history.operations.some((operation) => isWriteOf(reign, operation, isWrite)));
-    const isUnproven = ({ node, leads }: Observation): boolean =>
-      unproven.some((reign) => reign.node === node && reign.term === leads?.term);
-    return rule.check({ ...history, observations: history.observations.filter((sample) => !isUnproven(sample)) });
-  },
-});
+    return withoutSamples(history, ({ node, leads }) =>
+      unproven.some((reign) => reign.node === node && reign.term === leads?.term),
+    );
+  });
+
+function withoutSamples(history: History, isHidden: (sample: Observation) => boolean): History {
+  const observations = history.observations.filter((sample) => !isHidden(sample));
+  return observations.length === history.observations.length ? history : { ...history, observations };
+}
 
 /** A sample is dated when its answer arrives, so the last one of a reign may describe an earlier moment. */
 const isWriteOf = ({ node, from, until }: Reign, write: Operation, isWrite = isUpdate): boolean =>

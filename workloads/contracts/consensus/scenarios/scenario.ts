@@ -53,7 +53,6 @@ function planOf(definition: ConsensusScenario, given: Given<Promises>): Plan {
     nemeses,
     // Followers may refuse everything, and the steps prove what had to succeed. Only 0 turns the recovery check off.
     leastSuccess: removesNodes ? 0 : 0.001,
-    acceptedCrashes: removesNodes ? service.clientNodes : [],
     shows,
     async steps(controls) {
       const group = groupOf(controls, given, action);

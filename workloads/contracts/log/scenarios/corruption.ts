@@ -68,7 +68,6 @@ const tornWrite = scenario({
   about: 'The power fails in the middle of a write. The log then takes more records, and restarts again.',
   needs: [survivesPowerLoss],
   nemeses: ['torn-write', 'power', 'kill'],
-  mayRefuse: ({ repairsTornWrites }) => !repairsTornWrites,
   async steps(log) {
     const nemesis = tearingNemesis(log);
     const leastCuts = nemesis === 'power' ? 8 : log.vary(1, 2, 3);
@@ -96,7 +95,6 @@ const bitsFlipped = scenario({
   about: 'Bits of the files are flipped while the log is down: one at a time, and more if that shows no effect.',
   needs: [needsPromise('detectsDamage')],
   nemeses: ['bit-flip'],
-  mayRefuse: () => true,
   steps: (log) =>
     damage(
       log,
@@ -110,7 +108,6 @@ const fileTruncated = scenario({
   about: 'A file loses its end while the log is down.',
   needs: [needsPromise('detectsDamage')],
   nemeses: ['cut-short'],
-  mayRefuse: () => true,
   steps: (log) =>
     damage(
       log,

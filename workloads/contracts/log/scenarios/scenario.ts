@@ -16,26 +16,15 @@ export type Log = ReturnType<typeof logOf>;
 
 interface LogScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
   readonly nemeses?: readonly string[] | ((promises: Promises) => readonly string[]);
-  /** Whether the log may exit instead of starting on what the faults leave. */
-  mayRefuse?(promises: Promises): boolean;
-  /** It calls `leave`, after which a node may exit. */
-  readonly changesMembers?: true;
   steps(log: Log): Promise<string>;
 }
 
-export const scenario = ({
-  nemeses = [],
-  mayRefuse,
-  changesMembers,
-  steps,
-  ...rest
-}: LogScenario): ScenarioDefinition<Promises> => ({
+export const scenario = ({ nemeses = [], steps, ...rest }: LogScenario): ScenarioDefinition<Promises> => ({
   ...rest,
-  plan: ({ promises, service, has }) => ({
+  plan: ({ promises, has }) => ({
     duration: seconds(nemeses.length === 0 ? 3 : 10),
     nemeses: typeof nemeses === 'function' ? nemeses(promises) : nemeses,
     adapt: namingExpiry,
-    acceptedCrashes: mayRefuse?.(promises) || (changesMembers && has('leave')) ? service.nodes : [],
     shows: ['lossPerBitFlip'],
     async steps(controls) {
       const log = logOf(controls, { promises, has });

@@ -11,7 +11,7 @@ import type { ContractService } from '#harness/service/contracts/contract';
 import { usableResults } from '../client.ts';
 import { type ContractDefinition, functionNameOf, type Given, type Plan } from '../definition.ts';
 import { damagedMinority } from '../minority.ts';
-import { recovered, unrepairedNodes } from '../recovery.ts';
+import { recovered, servesAfterRounds, unrepairedNodes } from '../recovery.ts';
 import { onBusyHost } from '../time/busy-host.ts';
 import { triesCandidates, withValidProposal } from '../unpromised.ts';
 import { measuredPromises, soughtEvidence } from './evidence.ts';
@@ -36,7 +36,6 @@ export function scenarioOf<Promises extends object>(
     hasEpisodes,
     shows = [],
     needsAnswer,
-    acceptedCrashes = [],
     ...tuning
   } = plan;
   const isLibrary = definition.patterns.some((pattern) => 'hasSequences' in pattern);
@@ -46,6 +45,7 @@ export function scenarioOf<Promises extends object>(
   const model = rules
     .map((rule) => withValidProposal(proving(adaptRule(onBusyHost(rule))), definition, given))
     .map((rule) => (shows.includes(rule.name) ? rule : unprinted(rule)));
+  const timesOutages = rules.some(({ name }) => name === 'majority');
   const mayRefuse = (history: History): readonly NodeId[] =>
     (definition.mayRefuse ?? unrepairedNodes)(history, promises);
   const recover = (controls: RecoveryControls): Promise<void> => definition.recover(controls, given);
@@ -83,9 +83,10 @@ export function scenarioOf<Promises extends object>(
       ...model,
       ...(definition.candidates === undefined || !checksAll ? [] : [triesCandidates(definition, given, adaptRule)]),
       recovered(mayRefuse),
+      ...(hasEpisodes && !isLibrary && !timesOutages ? [servesAfterRounds(mayRefuse)] : []),
       ...own.checkers,
     ],
-    acceptedCrashes: [...acceptedCrashes, ...(own.acceptedCrashes ?? [])],
+    acceptedCrashes: own.acceptedCrashes ?? [],
   };
 }
 

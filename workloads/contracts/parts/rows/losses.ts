@@ -35,13 +35,13 @@ export const namingLosses = (checker: Checker, action = 'read'): Checker => ({
     const lostKeys = new Set(losses.map(({ read }) => read.key));
     const readKeys = new Set(successesOf(history, action).map(({ key }) => key));
     const remark = `In all, ${formatCount(lostKeys.size)} of ${counted(readKeys.size, 'key')} lost an acknowledged write.`;
-    const anomalies = losses.slice(0, maxReported).map((loss) => remarked(anomalyOf(loss), remark));
+    const anomalies = losses.slice(0, maxReported).map((loss) => remarked(anomalyOfLoss(loss), remark));
     if (anomalies[0] === undefined) return verdict;
     return { ...verdict, summary: anomalies[0].because, anomalies: [...anomalies, ...verdict.anomalies] };
   },
 });
 
-function anomalyOf({ write, read }: Loss): Anomaly {
+export function anomalyOfLoss({ write, read }: Loss): Anomaly {
   const seen =
     write.action === 'append'
       ? `${read.node} returned ${read.key} without ${write.input}, which ${write.node} had acknowledged`

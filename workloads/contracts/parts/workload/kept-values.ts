@@ -1,91 +1,67 @@
 /**
- * In the end, every node that serves reads has each value that was added to a set or a list. The workloads' own checkers let a read
- * be stale: even serializability allows the final reads to come before a commit that a crash has lost.
+ * In the end, the nodes that serve reads have each acknowledged write. The workloads' own checkers let a read be stale, or call a
+ * loss a stale read: even serializability allows the final reads to come before a commit that a crash has lost.
  */
 
 import { withLossCount } from '#checkers/lib/losses';
 import { counted, formatDuration } from '#harness/core/measure/format';
-import { isOk } from '#harness/core/measure/outcomes';
 import { lastHealAt } from '#harness/core/measure/phases';
 import { milliseconds } from '#harness/core/model/define';
+import { runsWith } from '#harness/core/model/revision';
 import { type RecoveryOutcome, recoveryNote, type StepControls } from '#harness/core/model/steps';
-import type { History, Json, Nanos, Operation } from '#harness/core/model/types';
-import { type Anomaly, abstained, type Checker, invalid, valid } from '#harness/core/model/verdict';
+import type { Scenario } from '#harness/core/model/target';
+import type { History, Nanos, Operation } from '#harness/core/model/types';
+import { type Anomaly, abstained, type Checker, invalid, type Verdict, valid } from '#harness/core/model/verdict';
 import { defined } from '#harness/core/util/defined';
-import { groupBy } from '#harness/core/util/groups';
+import { groupsOf } from '#harness/core/util/groups';
+import type { ServicePromises } from '#harness/service/promises';
 import { calledIn } from '#workloads/lib/timeline';
-import { endOf } from '../history.ts';
+import { endOf, injected } from '../history.ts';
 import { notesOf } from '../limits.ts';
+import { withoutToleratedDamage } from '../minority.ts';
+import { anomalyOfLoss } from '../rows/losses.ts';
+import { lossesIn } from '../rows/lost-writes.ts';
+import { type Access, addsValues, compare, type Gap, promisesRealTime, replacesValues, writesOf } from './accesses.ts';
 
 const name = 'kept-values';
 const maxListed = 5;
 const shortestPause = milliseconds(200);
 
-export const addsValues = (workload: string): boolean => ['set', 'append', 'txn-list-append'].includes(workload);
-
-/** What an operation has added to a key, or has read there. */
-interface Access {
-  readonly operation: Operation;
-  readonly key: string;
-  readonly value: Json;
-}
-
-/** An acknowledged value that some nodes lack in their last read. */
-interface Gap {
-  readonly write: Access;
-  readonly lacking: readonly [Access, ...Access[]];
-  readonly having: readonly Access[];
-}
-
-type TransactionSteps = readonly (readonly [verb: string, key: string, value: Json])[];
-
-function writesOf(operation: Operation): Access[] {
-  const { action, key = '', input } = operation;
-  if (action !== 'txn') return action === 'read' ? [] : [{ operation, key, value: input }];
-  const appends = (input as TransactionSteps).filter(([verb]) => verb === 'append');
-  return appends.map(([, list, value]) => ({ operation, key: list, value }));
-}
-
-/** @param operation reads one key */
-function readOf(operation: Operation): Access {
-  const { action, key = '', input, completion } = operation;
-  if (action !== 'txn') return { operation, key, value: completion.output ?? null };
-  const value = (completion.output as TransactionSteps | undefined)?.[0]?.[2] ?? null;
-  return { operation, key: String((input as TransactionSteps)[0]?.[1]), value };
-}
-
-const has = ({ value: values }: Access, { value }: Access): boolean => Array.isArray(values) && values.includes(value);
-
-interface Comparison {
-  readonly compared: number;
-  readonly gaps: readonly Gap[];
-}
-
-/** Checks each acknowledged value against each node's last read of its key among `readings`. */
-function compare({ operations, header }: History, readings: readonly Operation[]): Comparison {
-  const reads = readings.map(readOf);
-  const lastReads = new Map(reads.map((read) => [`${read.operation.node} ${read.key}`, read]));
-  const answered = groupBy(
-    [...lastReads.values()].filter(({ operation }) => isOk(operation)),
-    ({ key }) => key,
-  );
-  const gaps: Gap[] = [];
-  let compared = 0;
-  for (const write of operations.filter(isOk).flatMap(writesOf)) {
-    const later = (answered.get(write.key) ?? []).filter(
-      ({ operation }) => operation.calledAt >= endOf(write.operation),
-    );
-    if (later.length > 0) compared++;
-    const [first, ...others] = later.filter((read) => !has(read, write));
-    if (first !== undefined)
-      gaps.push({ write, lacking: [first, ...others], having: later.filter((read) => has(read, write)) });
-  }
-  // `data-loss` knows which values a failover may lose.
-  const mayLose = Number(header.workloadOptions?.lossWithinMs) > 0;
-  return { compared, gaps: gaps.filter(({ having }) => having.length > 0 || !mayLose) };
+/** The checker for each test of a workload, if the service says what it `survives`. Other workloads find a loss by themselves. */
+export function keptValues(
+  promises: ServicePromises,
+  { workload, recoverWithin = 0 }: Pick<Scenario, 'workload' | 'recoverWithin'>,
+): Checker[] {
+  if (promises.survives === undefined || !(addsValues(workload) || replacesValues(workload))) return [];
+  const applies = ({ header }: History): boolean =>
+    runsWith('keptWrites', header) || (addsValues(workload) && header.flaw === 'generated');
+  const checker: Checker = {
+    name,
+    check(history) {
+      if (!applies(history)) return abstained(name, 'the run is from 0.12.0 or earlier');
+      if (recoverWithin > 0) return check(history, promises);
+      const because = 'lost writes were not looked for, because `recoverWithin` is 0';
+      return { ...abstained(name, because), untested: [because] };
+    },
+    async readAgain(controls) {
+      const history = controls.soFar();
+      if (!applies(history)) return;
+      await awaitValues(controls, recoverWithin, finalReadsOf(history), promisedSince(history, promises));
+    },
+  };
+  return [checker];
 }
 
 const finalReadsOf = ({ operations }: History): Operation[] => operations.filter(({ phase }) => phase === 'final');
+
+/** The writes before the last crash or damage that the service does not promise to survive may be lost. */
+function promisedSince(history: History, promises: ServicePromises): Nanos {
+  const unsurvived = { nothing: ['killed', 'stopped', 'crashed', 'power-cut'], kill: ['power-cut'], 'power-loss': [] };
+  const kinds: readonly string[] = unsurvived[promises.survives ?? 'nothing'];
+  const crashes = history.events.filter(({ kind }) => kinds.includes(kind));
+  const damages = injected(withoutToleratedDamage(history, promises), 'wipe', 'bit-flip', 'cut-short');
+  return Math.max(0, ...crashes.map(({ at }) => at), ...damages.map(({ until }) => until));
+}
 
 /**
  * Repeats those of the reads whose key lacks a value, for `limit` after the last heal and write. Resolves to whether none is missing.
@@ -93,48 +69,70 @@ const finalReadsOf = ({ operations }: History): Operation[] => operations.filter
  * @param since only the values that were added since then count
  */
 export async function awaitValues(
-  { soFar, send, sleep, now }: StepControls,
+  { soFar, send, sleep, now, clientNodes }: StepControls,
   limit: Nanos,
-  first: readonly Operation[] = finalReadsOf(soFar()),
-  since: Nanos = 0,
+  first: readonly Operation[],
+  since: Nanos,
 ): Promise<boolean> {
   const start = now();
   const writes = { ...soFar(), operations: calledIn(soFar().operations, { from: since, to: start }) };
   const lastWrite = writes.operations.findLast((operation) => writesOf(operation).length > 0);
   const deadline = Math.max(lastHealAt(writes), lastWrite?.calledAt ?? 0) + limit;
+  const asksAll = runsWith('keptWrites', writes.header);
+  // The older value of a register may have been written before `since`.
+  const all = replacesValues(writes.header.workload) ? soFar() : writes;
   const reads = [...first];
   for (;;) {
-    const { gaps } = compare(writes, reads);
+    const gaps = compare(all, reads).gaps.filter(({ write }) => write.operation.calledAt >= since);
     if (gaps.length === 0 || now() >= deadline) return gaps.length === 0;
     await sleep(Math.min(Math.max(shortestPause, now() - start), deadline - now()));
-    for (const { operation } of new Set(gaps.flatMap(({ lacking, having }) => [...lacking, ...having]))) {
-      const { action, key, input, node } = operation;
+    const earlier = [...new Set(gaps.flatMap(({ lacking, having }) => [...lacking, ...having]))];
+    const again = asksAll
+      ? groupsOf(earlier, ({ key }) => key).flatMap(([{ operation }]) =>
+          clientNodes.map((node) => ({ ...operation, node })),
+        )
+      : earlier.map(({ operation }) => operation);
+    for (const { action, key, input, node } of again)
       reads.push(await send({ action, input, node, ...defined({ key }) }));
-    }
   }
 }
 
-export const keptValues: Checker = {
-  name,
-  check(history) {
-    const [outcome] = notesOf<RecoveryOutcome>(history, recoveryNote);
-    if (outcome?.result !== 'recovered') return abstained(name, 'the nodes have not had their time to catch up');
-    const { compared, gaps } = compare(history, finalReadsOf(history));
-    const lost = gaps.filter(({ having }) => having.length === 0);
-    const diverged = gaps.filter(({ having }) => having.length > 0);
-    const anomalies = [lost, diverged].flatMap((ofKind) => ofKind.slice(0, maxListed).map(anomalyOf));
-    const summary = `${counted(compared, 'acknowledged value')} looked for in the final reads`;
-    if (anomalies[0] === undefined) return valid(name, summary);
-    const loss = { anomaly: 'lost-write', lost: lost.length, of: compared, noun: 'acknowledged write' };
-    return invalid(name, withLossCount(anomalies, loss), `${summary}. ${anomalies[0].because}`);
-  },
-};
+function check(history: History, promises: ServicePromises): Verdict {
+  const [outcome] = notesOf<RecoveryOutcome>(history, recoveryNote);
+  if (outcome?.result !== 'recovered') return abstained(name, 'the nodes have not had their time to catch up');
+  const since = promisedSince(history, promises);
+  const { compared, gaps: all } = compare(history, finalReadsOf(history));
+  const gaps = all.filter(({ write }) => write.operation.calledAt >= since);
+  const lost = gaps.filter(({ having }) => having.length === 0);
+  const diverged = gaps.filter(({ having }) => having.length > 0);
+  const summary = `${counted(compared, 'acknowledged value')} looked for in the final reads`;
+  const loss = { anomaly: 'lost-write', lost: lost.length, of: compared, noun: 'acknowledged write' };
+  const atEnd = [lost, diverged].flatMap((ofKind) => ofKind.slice(0, maxListed).map((gap) => anomalyOf(gap, history)));
+  const anomalies = atEnd.length > 0 ? withLossCount(atEnd, loss) : overwrittenLosses(history, since);
+  const exempt = all.length - gaps.length;
+  return {
+    ...(anomalies[0] === undefined
+      ? valid(name, summary)
+      : invalid(name, anomalies, `${summary}. ${anomalies[0].because}`)),
+    ...(exempt > 0 && { exemptions: { 'unpromised-loss': exempt } }),
+  };
+}
 
-function anomalyOf({ write, lacking, having }: Gap): Anomaly {
+/** The next write to a register covers up its loss, so the final reads cannot show that. */
+function overwrittenLosses(history: History, since: Nanos): Anomaly[] {
+  if (!replacesValues(history.header.workload) || !promisesRealTime(history)) return [];
+  const losses = lossesIn(history).filter(({ write, read }) => write.calledAt >= since && read.phase !== 'final');
+  return losses.slice(0, maxListed).map(anomalyOfLoss);
+}
+
+function anomalyOf({ write, lacking, having }: Gap, { header }: History): Anomaly {
   const nodesOf = (reads: readonly Access[]): string => reads.map(({ operation }) => operation.node).join(' and ');
   const at = endOf(write.operation);
   const age = formatDuration(lacking[0].operation.calledAt - at);
-  const fact = `${write.operation.node} acknowledged ${write.value} in ${write.key}, but ${age} later it is missing at ${nodesOf(lacking)}`;
+  const state = replacesValues(header.workload)
+    ? `the register has the older value ${lacking[0].value}`
+    : 'it is missing';
+  const fact = `${write.operation.node} acknowledged ${write.value} in ${write.key}, but ${age} later ${state} at ${nodesOf(lacking)}`;
   return {
     ...(having.length === 0
       ? { name: 'lost-write', because: `Lost write: ${fact}.` }

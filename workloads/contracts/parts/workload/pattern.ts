@@ -12,9 +12,9 @@ import { nemesesOfReplicas, survivedCrashes } from '#workloads/search/faults';
 import { exceptUnprovenTerms } from '../../consensus/rules/terms.ts';
 import { damagedMinority, nemesesOfDamage } from '../minority.ts';
 import { hashesOf } from '../promises.ts';
-import { recovered, unrepairedNodes } from '../recovery.ts';
+import { recovered, servesAfterRounds, unrepairedNodes } from '../recovery.ts';
 import { defaultDuration, generatedHistories } from '../search.ts';
-import { addsValues, awaitValues, keptValues } from './kept-values.ts';
+import { keptValues } from './kept-values.ts';
 import { promisesOf } from './promises.ts';
 import { searchWorkload } from './steps.ts';
 
@@ -25,10 +25,9 @@ const eventuallyConsistent = ['broadcast', 'g-set', 'g-counter', 'pn-counter'];
 
 export function workloadPattern(service: SearchedService, load: Scenario): Omit<FailurePattern, 'id' | 'worlds'> {
   const promises = promisesOf(service);
-  const { liveness: _, varied: __, acceptedCrashes = [], ...shared } = load;
+  const { liveness: _, varied: __, ...shared } = load;
   const recoverWithin = load.recoverWithin || usualRecoveryTime;
   const mayRefuse = (history: History): readonly NodeId[] => unrepairedNodes(history, promises);
-  const keepsValues = addsValues(load.workload);
   const scenario: Scenario = {
     ...shared,
     recoverWithin,
@@ -40,12 +39,11 @@ export function workloadPattern(service: SearchedService, load: Scenario): Omit<
     concurrency: Math.max(load.concurrency, service.clientNodes.length),
     faults: [],
     checkCoverage: false,
-    // A node may exit when it is removed.
-    acceptedCrashes: [...acceptedCrashes, ...(service.hooks.includes('leave') ? service.nodes : [])],
     checkers: [
       situation,
-      ...(keepsValues ? [keptValues] : []),
+      ...keptValues(service.promises, { ...load, recoverWithin }),
       recovered(mayRefuse),
+      servesAfterRounds(mayRefuse),
       ...load.checkers.map(amidElections),
     ],
     steps: {
@@ -57,10 +55,7 @@ export function workloadPattern(service: SearchedService, load: Scenario): Omit<
         ...(promises.toleratesClockJumps ? ['clock'] : []),
       ],
       run: (controls) => searchWorkload(controls, { promises, hooks: service.hooks, scenario, recoverWithin }),
-      async recover(controls) {
-        await repeatFailedReads(controls);
-        if (keepsValues) await awaitValues(controls, recoverWithin);
-      },
+      recover: repeatFailedReads,
       pacesWorkload: true,
       isOpenEnded: true,
       hasEpisodes: true,

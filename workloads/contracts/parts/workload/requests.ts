@@ -2,11 +2,15 @@
 
 import { formatDuration } from '#harness/core/measure/format';
 import { isOk } from '#harness/core/measure/outcomes';
+import { lastHealAt } from '#harness/core/measure/phases';
 import { commonestError } from '#harness/core/measure/serving';
 import { milliseconds } from '#harness/core/model/define';
 import { onlyReads } from '#harness/core/model/effects';
+import { runsWith } from '#harness/core/model/revision';
 import type { PacedWorkload, StepControls } from '#harness/core/model/steps';
 import type { Invocation, Nanos, NodeId, Operation } from '#harness/core/model/types';
+import { failuresAround } from '#workloads/search/long-outage';
+import { noiseOf } from '../limits.ts';
 
 export interface Requests {
   /** Sends the workload's next write, or another operation if it offers none. */
@@ -18,16 +22,23 @@ export interface Requests {
 const retryPause = milliseconds(250);
 
 export function requestsOf(controls: StepControls, workload: PacedWorkload, limit: Nanos): Requests {
-  const { clientNodes, random, now, sleep, giveUp } = controls;
+  const { clientNodes, random, now, sleep, soFar, giveUp } = controls;
   const isWrite = (invocation: Invocation): boolean => !onlyReads(workload.definition, invocation);
+  /** Whether the failures prove an outage. Those under the load of a round count too, once its faults were healed. */
+  function isOverdue(start: Nanos, isAsked: (invocation: Invocation) => boolean): boolean {
+    const history = soFar();
+    const streak = runsWith('narrowExemptions', history.header) ? failuresAround(history, now(), isAsked) : undefined;
+    if (streak === undefined) return now() - Math.max(start, lastHealAt(history)) >= limit;
+    return streak.to - streak.from > limit + noiseOf(history, streak);
+  }
   return {
     write: (node) => workload.sendNext(node, random, isWrite),
     async awaitSuccess(prefers = isWrite) {
-      for (const deadline = now() + limit; ; await sleep(retryPause)) {
+      for (const start = now(); ; await sleep(retryPause)) {
         const results = await Promise.all(clientNodes.map((node) => workload.sendNext(node, random, prefers)));
         const sent = results.filter((operation) => operation !== undefined);
         if (sent[0] === undefined || sent.some(isOk)) return;
-        if (now() >= deadline)
+        if (isOverdue(start, prefers))
           giveUp(`no \`${sent[0].action}\` succeeded within ${formatDuration(limit)} (${commonestError(sent)})`);
       }
     },

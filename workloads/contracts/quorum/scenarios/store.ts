@@ -27,8 +27,6 @@ interface QuorumScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
   readonly repair?: 'automatic' | 'hook';
   /** `repair` is called in the background. Most scenarios need their replicas to stay behind. */
   readonly withRepairs?: true;
-  /** It calls `leave`, after which a node may exit. */
-  readonly changesMembers?: true;
   steps(store: Store): Promise<string>;
 }
 
@@ -37,7 +35,6 @@ export const scenario = ({
   timeouts,
   repair: wanted,
   withRepairs,
-  changesMembers,
   steps,
   ...rest
 }: QuorumScenario): ScenarioDefinition<Promises> => ({
@@ -50,7 +47,6 @@ export const scenario = ({
     return {
       duration: seconds(5) + timeouts * timeout + (repair === 'automatic' ? repairedWithin : 0),
       nemeses: nemeses(promises),
-      acceptedCrashes: changesMembers && given.has('leave') ? storageOf(given) : [],
       adapt: withPartialWrites,
       shows: ['availableWithin', ...(repair === 'automatic' ? ['repairedWithin'] : [])],
       async steps(controls) {

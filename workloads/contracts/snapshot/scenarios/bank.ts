@@ -1,5 +1,6 @@
 /** What all snapshot scenarios share: transfers in the background, snapshots, and the recovery. */
 
+import { signatureOf } from '#harness/core/exemptions/fatal-exits';
 import { truncate } from '#harness/core/measure/format';
 import { milliseconds, seconds } from '#harness/core/model/define';
 import type { RecoveryControls, StepControls } from '#harness/core/model/steps';
@@ -28,13 +29,11 @@ export const read: Invocation = { action: 'read', input: null };
 export const scenario = ({ nemeses, takes, steps, ...rest }: SnapshotScenario): ScenarioDefinition<Promises> => ({
   ...rest,
   plan(given) {
-    const { promises, service } = given;
+    const { promises } = given;
     const interval = intervalOf(promises);
-    const used = typeof nemeses === 'function' ? nemeses(promises) : nemeses;
     return {
       duration: seconds(takes[0]) + takes[1] * interval,
-      nemeses: used,
-      acceptedCrashes: used.some((name) => [...damage, 'disk-full'].includes(name)) ? service.nodes : [],
+      nemeses: typeof nemeses === 'function' ? nemeses(promises) : nemeses,
       shows: ['loses'],
       async steps(controls) {
         const bank = bankOf(controls, given);
@@ -66,14 +65,14 @@ export async function recover(controls: RecoveryControls, given: Given<Promises>
   if (canRead) await mustServe(() => read);
 }
 
-/** A node may exit while its disk is full, so the scenario accepts crashes. It must still start when there is space again. */
+/** A node may exit while its disk is full. It must still start when there is space again. */
 function requireStart(controls: RecoveryControls, { promises }: Given<Promises>): void {
   const history = controls.soFar();
   const restart = injected(history, ...crashes, ...damage).at(-1);
   const exit = finalExitsOf(history).find(({ at }) => restart !== undefined && at > restart.from);
   if (exit === undefined || mayRefuse(history, promises).length > 0) return;
   const down = `exited when it was started again (${truncate(exit.name ?? 'no output', 300)})`;
-  controls.failRecovery({ nodes: [exit.node], waited: 0, down });
+  controls.failRecovery({ nodes: [exit.node], waited: 0, down, signature: signatureOf(exit) });
 }
 
 export const randomTransfer = (random: Random, from = payers, to = payees): Invocation => ({

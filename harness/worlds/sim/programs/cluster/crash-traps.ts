@@ -29,7 +29,7 @@ export function crashTraps(
   for (const service of services) reportCalls(service, listeners);
 
   async function trap(nodes: readonly NodeId[], point: CrashPoint): Promise<Trap> {
-    const { by, moment, hold } = point;
+    const { by, tears, moment, hold } = point;
     let count = 0;
     let onStop = (_: Stopped): void => {};
     const reached = new Promise<Stopped>((resolve) => {
@@ -50,7 +50,7 @@ export function crashTraps(
     };
     const sprung = reached.then(async ({ host, isHeld, how }) => {
       if (isHeld) await hold?.();
-      const crash = await inject({ kind: by, nodes });
+      const crash = await inject(tears === false ? { kind: 'power', nodes, tears } : { kind: by, nodes });
       if (!isHeld) await clients.act(`crash point ${host.id}`, () => host.releaseDown());
       return { ...crash, evidence: { ...crash.evidence, how: `${how}; ${crash.evidence.how}` } };
     });

@@ -30,8 +30,11 @@ export function createLogs(options: WorldOptions, { programs }: Deployment, clie
   const trace = createTraceRecorder(prefix && traceName(prefix), secrets, recorder, clients.now, {
     elapsed: () => scheduler.now,
   });
+  const tails = options.holdLogs && createTails();
+  if (tails !== undefined) options.holdLogs?.(() => tails.read(secrets.mask));
   return {
     write(node, line) {
+      tails?.add(node, line);
       files.get(node)?.write(secrets.mask(line));
       trace.output(node, line);
     },
@@ -41,6 +44,30 @@ export function createLogs(options: WorldOptions, { programs }: Deployment, clie
     close() {
       trace.save(deployed.map(([id, { settings }]) => ({ id, setting: settings })));
       for (const file of files.values()) file.close(secrets.mask);
+    },
+  };
+}
+
+/** At least this many characters are kept of each node's output, and at most twice as many. */
+const tailLength = 1_000_000;
+
+/** Holds the end of each node's output. Few trials need it, so it is masked only when it is read. */
+function createTails() {
+  const tails = new Map<NodeId, { older: string[]; newer: string[]; length: number; hasDropped: boolean }>();
+  return {
+    add(node: NodeId, line: string): void {
+      const tail = tails.get(node) ?? { older: [], newer: [], length: 0, hasDropped: false };
+      tail.newer.push(line);
+      tail.length += line.length + 1;
+      const isFull = tail.length > tailLength;
+      tails.set(node, isFull ? { older: tail.newer, newer: [], length: 0, hasDropped: tail.older.length > 0 } : tail);
+    },
+    read(mask: (line: string) => string): Record<NodeId, string> {
+      const texts = [...tails].map(([node, { older, newer, hasDropped }]) => {
+        const lines = [...(hasDropped ? ['(earlier lines were left out)'] : []), ...older, ...newer];
+        return [node, `${lines.map(mask).join('\n')}\n`];
+      });
+      return Object.fromEntries(texts);
     },
   };
 }

@@ -1,4 +1,5 @@
 /** A program in place of a container: its restart policy, its readiness, and what the history records of its life. */
+
 import { constants } from 'node:os';
 import { unsimulatedNote } from '#harness/core/faults/malfunction';
 import { runsWith } from '#harness/core/model/revision';
@@ -6,8 +7,9 @@ import { type NodeId, substitutionNote } from '#harness/core/model/types';
 import type { WorldOptions } from '#harness/core/model/world';
 import { errorMessage } from '#harness/core/util/errors';
 import { memoryLimitOf } from '#harness/worlds/common/container-memory';
+import { crashWhileStopping, exitEventOf } from '#harness/worlds/common/exit-event';
 import { helperExitError, mayFinish } from '#harness/worlds/common/helpers';
-import { lastOutputOf, recentLineCount } from '#harness/worlds/common/last-output';
+import { addRecentLine, lastOutputOf } from '#harness/worlds/common/last-output';
 import { createRestartPolicy, policyOf } from '#harness/worlds/common/restart-policy';
 import type { StartingNode } from '#harness/worlds/common/start-up/model';
 import type { Tasks } from '#harness/worlds/common/tasks';
@@ -62,13 +64,11 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
       scheduler.at(scheduler.now + delayMs * 1e6, restart, restarting);
     }
     if (tasks.exited(id, settings, { code, restarts })) return;
-    // Start-up reports its own failures, and restarting until a dependency is up is part of a normal start.
-    if (!clients.hasBegun()) return;
+    const isStartingUp = !clients.hasBegun();
     if (!isHelper) {
-      const name = lastOutput() || 'the process exited without output';
-      const data = restarts ? { data: { restartedAfterCode: code } } : {};
-      recorder.event({ at: clients.now(), node: id, kind: 'crashed', name, ...data });
-    } else if (!restarts && !(code === 0 && mayFinish(settings))) {
+      const event = exitEventOf({ code, lastOutput: lastOutput(), restarts, isStartingUp });
+      recorder.event({ at: clients.now(), node: id, ...event });
+    } else if (!isStartingUp && !restarts && !(code === 0 && mayFinish(settings))) {
       kernel.loop.fail(helperExitError(target.name, id, 'unexpectedly', lastOutput()));
     }
   };
@@ -91,8 +91,12 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
     limits: runsWith('nodeLimits', recorder.header) ? limitsFor(memoryLimitOf(settings)) : undefined,
     observer: {
       exited,
+      exitedOnRequest(status) {
+        const crash = crashWhileStopping(codeOf(status), lastOutput());
+        if (crash !== undefined && !isHelper) recorder.event({ at: clients.now(), node: id, ...crash });
+      },
       printed(_, line) {
-        if (recentLines.push(line) > recentLineCount) recentLines.shift();
+        addRecentLine(recentLines, line);
         lines++;
         logs.write(id, line);
       },

@@ -1,0 +1,40 @@
+/** Keeps the execution in which a service broke a rule. The repetition that records its details may take another course. */
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { RunResult } from '../../core/model/finding.ts';
+import type { NodeId } from '../../core/model/types.ts';
+import { listLogs, logsName, type RunStore } from '../../histories/store.ts';
+
+export interface Execution {
+  /** With its history. */
+  readonly run: RunResult;
+  /** The end of each node's output, masked. */
+  readonly logs?: Readonly<Record<NodeId, string>>;
+}
+
+/** @param history the name of the history in the store */
+export function writeLogs(store: RunStore, history: string, logs: Execution['logs'] = {}): void {
+  for (const [node, text] of Object.entries(logs))
+    store.write(() => writeFileSync(join(store.folder, `${logsName(history)}.${node}.log`), text));
+}
+
+/** Removes the logs and the trace that another execution has left beside a history of this run. */
+export function removeLogs({ folder }: RunStore, history: string): void {
+  const { logs = {}, traceFile } = listLogs(folder, history, []);
+  for (const name of [...Object.values(logs), traceFile ?? []].flat()) rmSync(join(folder, name), { force: true });
+}
+
+/** A violation stays a violation, and says that its replay may take another course. */
+export function asUnrepeatable<Run extends RunResult>(run: Run, difference: string): Run {
+  if (run.unrepeatable !== undefined) return run;
+  const remarked = (text: string): string => `${text.replace(/\.?$/, '.')} It may not replay: ${difference}.`;
+  const verdicts = run.verdicts.map((verdict) => ({
+    ...verdict,
+    anomalies: verdict.anomalies.map((anomaly) => ({ ...anomaly, because: remarked(anomaly.because) })),
+  }));
+  return { ...run, verdicts, unrepeatable: difference };
+}
+
+/** The error for a run of a service that has passed, but does not repeat. It has no replay command. */
+export const describeUnrepeatable = (difference: string): string =>
+  `${difference}. This run cannot be replayed or shrunk. Remove the cause, or test the service on containers.`;

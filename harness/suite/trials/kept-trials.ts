@@ -1,0 +1,71 @@
+/** Chooses the trials that a search keeps, and has each stored as soon as it has ended. */
+import type { DistinctFailure, KnownViolation, RunResult } from '../../core/model/finding.ts';
+import { failuresIn } from '../../core/search/failures.ts';
+import { distinctAmong, maxOtherTrials, maxUndecided, sameFailureAs } from './results.ts';
+import type { Trial } from './trial.ts';
+
+export interface TrialStore {
+  /** Stores the history and the logs of a trial, and returns its run with their names. */
+  store(trial: Trial): RunResult;
+  discard?(run: RunResult): void;
+}
+
+export class KeptTrials {
+  failures: DistinctFailure[] = [];
+  /** The first trials without a verdict. */
+  readonly undecided: RunResult[] = [];
+  /** The first trial that passed. The report shows it if there is nothing else. */
+  sample: RunResult | undefined;
+  readonly #files: TrialStore;
+  readonly #known: readonly KnownViolation[] | undefined;
+  /** The moves of each failed trial that is kept, by its seed. */
+  readonly #moves = new Map<number, string>();
+
+  constructor(files: TrialStore, known: readonly KnownViolation[] | undefined) {
+    this.#files = files;
+    this.#known = known;
+  }
+
+  /** Returns the failures that no earlier trial had. */
+  add(trial: Trial, foundAfterMs: number): DistinctFailure[] {
+    const { run } = trial;
+    if (run.valid === 'invalid') return this.#addFailed(trial, foundAfterMs);
+    if (run.valid === 'unknown' && this.undecided.length < maxUndecided) this.undecided.push(this.#files.store(trial));
+    else if (run.valid === 'valid' && this.sample === undefined) this.sample = run;
+    else this.#files.discard?.(run);
+    return [];
+  }
+
+  #addFailed(trial: Trial, foundAfterMs: number): DistinctFailure[] {
+    let stored: RunResult | undefined;
+    const store = (): RunResult => {
+      stored ??= this.#files.store(trial);
+      this.#moves.set(stored.seed, trial.moves ?? '');
+      return stored;
+    };
+    const firsts: DistinctFailure[] = [];
+    for (const name of failuresIn(trial.run.verdicts, this.#known)) {
+      const failure = { ...name, trials: 1, foundAfterMs, run: trial.run };
+      const earlier = sameFailureAs(failure, this.failures, this.#known);
+      if (earlier === undefined) {
+        firsts.push(failure);
+        this.failures = distinctAmong([...this.failures, { ...failure, run: store() }], this.#known);
+        continue;
+      }
+      const others = this.#showsMore(trial, earlier) && {
+        others: [...(earlier.others ?? []), withoutHistory(store())],
+      };
+      const updated = { ...earlier, trials: earlier.trials + 1, ...others };
+      this.failures = this.failures.with(this.failures.indexOf(earlier), updated);
+    }
+    if (stored === undefined) this.#files.discard?.(trial.run);
+    return firsts;
+  }
+
+  /** One anomaly may have several causes, which other moves bring about. */
+  #showsMore({ moves = '' }: Trial, { run, others = [] }: DistinctFailure): boolean {
+    return others.length < maxOtherTrials && [run, ...others].every(({ seed }) => this.#moves.get(seed) !== moves);
+  }
+}
+
+const withoutHistory = ({ history: _, ...run }: RunResult): RunResult => run;
