@@ -1,0 +1,165 @@
+/** Both sides of the edge of each exemption for exits. */
+import { describe, expect, it } from 'vitest';
+import { event, fault, historyOf } from '../../checkers/lib/history.fixture.ts';
+import { type ExitPolicy, exemptionsOfExits, unexemptDeaths } from '../../harness/core/exemptions/exits.ts';
+import { signatureOf } from '../../harness/core/exemptions/fatal-exits.ts';
+import type { Fault, NodeEvent } from '../../harness/core/model/types.ts';
+import { cluster, hook, killOfAll, play, quiet, roundOf, runOf, storeWith } from '../search/store.fixture.ts';
+
+const exit = (at: number, code: number, name = 'Error: lost', node = 'n1'): NodeEvent => ({
+  ...event(node, 'crashed', at, name),
+  data: { exitCode: code },
+});
+const restarted = (at: number, code: number, name?: string): NodeEvent => ({
+  ...exit(at, code, name),
+  data: { restartedAfterCode: code },
+});
+const call = (action: string, input: string | null, at: number): Fault =>
+  fault('hook', ['n2'], at, at + 1, { options: { action, input } });
+const outcome = (type: string, at: number): NodeEvent => ({
+  ...event('n2', 'note', at, 'hook-outcome'),
+  data: { action: 'join', type },
+});
+
+function verdictOn(events: NodeEvent[], faults: Fault[], policy: ExitPolicy = {}): string {
+  const history = historyOf({ events, faults });
+  return [...exemptionsOfExits(history, policy), ...unexemptDeaths(history, policy).map(({ of }) => of)].join();
+}
+
+const cut = fault('partition', ['n2'], 1000, 2000);
+const full = fault('disk-full', ['n1'], 1000, 2000, { mayKill: ['disk-full'] });
+
+it.each<[string, string, NodeEvent[], Fault[]]>([
+  ['code 0 and a restart', 'clean-exit', [restarted(500, 0)], []],
+  ['code 0 without a restart', 'bug', [exit(500, 0)], []],
+
+  ['an error during a fault', 'restart-policy', [restarted(1500, 1)], [cut]],
+  ['an error 10 s after the heal', 'restart-policy', [restarted(12_000, 1)], [cut]],
+  ['a lost connection of `fetch`', 'restart-policy', [restarted(1500, 1, 'TypeError: fetch failed')], [cut]],
+  ['a SIGTERM to itself', 'restart-policy', [restarted(1500, 143)], [cut]],
+  ['an error before the fault', 'bug', [restarted(999, 1)], [cut]],
+  [
+    'an error long after one fault, before another',
+    'bug',
+    [restarted(12_001, 1)],
+    [cut, fault('kill', ['n2'], 20_000, 21_000)],
+  ],
+  ['an error after only a hook', 'bug', [restarted(1500, 1)], [call('snapshot', null, 1000)]],
+  ['an error without a restart policy', 'bug', [exit(1500, 1)], [cut]],
+  ['SIGSEGV', 'bug', [restarted(1500, 139)], [cut]],
+  ['SIGABRT', 'bug', [restarted(1500, 134)], [cut]],
+  ['SIGPIPE', 'bug', [restarted(1500, 141)], [cut]],
+  ['a panic of Go', 'bug', [restarted(1500, 2, 'panic: tocommit(7) is out of range')], [cut]],
+  ['a panic of Rust', 'bug', [restarted(1500, 101, "thread 'main' panicked at src/log.rs:9:5: gap")], [cut]],
+  ['an assertion of Java', 'bug', [restarted(1500, 1, 'Exception in thread "main" java.lang.AssertionError')], [cut]],
+  ['a TypeError', 'bug', [restarted(1500, 1, 'TypeError: x is undefined')], [cut]],
+
+  [
+    'a panic that names the injected error',
+    'injected-error',
+    [exit(1500, 2, 'panic: no space left on device')],
+    [full],
+  ],
+  ['a panic that names no cause', 'unclear', [exit(1500, 2, 'panic: gap')], [full]],
+  ['SIGSEGV after the injected error', 'bug', [exit(1500, 139, 'write: no space left on device')], [full]],
+  ['the error long after the heal', 'bug', [exit(3001, 1, 'ENOSPC')], [full]],
+  ['the error at another node', 'bug', [exit(1500, 1, 'ENOSPC', 'n2')], [full]],
+
+  ['an exit after its removal', 'removed-member', [exit(60_000, 1)], [call('leave', 'n1', 1000)]],
+  ['the same with a workload', 'removed-member', [exit(60_000, 1)], [call('hooks.leave', 'n1', 1000)]],
+  ['an exit before its removal', 'bug', [exit(999, 1)], [call('leave', 'n1', 1000)]],
+  ['an exit after the removal of another node', 'bug', [exit(1500, 1)], [call('leave', 'n3', 1000)]],
+  ['a panic after its removal', 'bug', [exit(1500, 2, 'panic: not a member')], [call('leave', 'n1', 1000)]],
+])('%s: %s', (_, expected, events, faults) => {
+  expect(verdictOn(events, faults)).toBe(expected);
+});
+
+it.each<[string, string, string, number, Fault[]]>([
+  ['while it catches up', 'removed-member', 'ok', 12_000, []],
+  ['later', 'bug', 'ok', 13_000, []],
+  ['when it reads its log after a kill', 'removed-member', 'ok', 31_000, [fault('kill', ['n1'], 29_000, 30_000)]],
+  ['later, if `join` has failed', 'removed-member', 'fail', 13_000, []],
+])('a node that was added again exits %s: %s', (_, expected, type, at, later) => {
+  const faults = [call('leave', 'n1', 1000), call('join', 'n1', 2000), ...later];
+  expect(verdictOn([outcome(type, 2001), exit(at, 1)], faults)).toBe(expected);
+});
+
+it.each([
+  ['n1', 'accepted-crash'],
+  ['n2', 'bug'],
+])('with `accept.crashes` of %s, a crash of n1 is: %s', (node, expected) => {
+  expect(verdictOn([exit(500, 139)], [], { acceptedCrashes: [node] })).toBe(expected);
+});
+
+it.each([
+  ['n1', 1500, 'damaged-node'],
+  ['n1', 999, 'bug'],
+  ['n2', 1500, 'bug'],
+])('if n1 is wiped after 1 s, a panic of %s after %i ms is: %s', (node, at, expected) => {
+  const policy: ExitPolicy = { steps: { mayStayDown: ({ faults }) => faults.flatMap(({ nodes }) => nodes) } };
+  expect(verdictOn([exit(at, 2, 'panic: gap', node)], [fault('wipe', ['n1'], 1000, 1100)], policy)).toBe(expected);
+});
+
+it.each([
+  [
+    true,
+    exit(1, 2, 'panic: index 17 of 0x4f is gone at 10:03:07'),
+    exit(1, 2, 'panic: index 3 of 0xa0 is gone at 11:00:01'),
+  ],
+  [true, exit(1, 139, 'took a snapshot'), exit(1, 139, 'became leader')],
+  [false, exit(1, 2, 'panic: bug A'), exit(1, 2, 'panic: bug B')],
+  [false, exit(1, 101, 'panicked at src/a.rs:9:5: None'), exit(1, 101, 'panicked at src/a.rs:70:5: None')],
+  [false, exit(1, 139), exit(1, 134)],
+])('two crashes have one signature: %s', (isSame, one, other) => {
+  expect(signatureOf(one) === signatureOf(other)).toBe(isSame);
+});
+
+describe('in a run', () => {
+  const restarts = { restart: { on: 'exit' } };
+  const hooks = { leave: hook('leave'), join: hook('join') };
+  const resultOf = ({ anomalies, exemptions, valid }: Awaited<ReturnType<typeof play>>) => [
+    valid,
+    anomalies,
+    exemptions,
+  ];
+
+  it.each([
+    ['exits', ['valid', [], { 'restart-policy': 1 }]],
+    ['panics', ['invalid', ['node-crashed'], undefined]],
+    ['segfaults', ['invalid', ['node-crashed'], undefined]],
+  ])('a node with a restart policy %s after a kill', async (does, expected) => {
+    const service = storeWith([{ on: 'restart', does, afterMs: 50 }], {}, restarts);
+    expect(resultOf(await play(service, killOfAll, quiet(500)))).toEqual(expected);
+    expect(resultOf(await runOf(service, 'kill', { duration: 4e9 }))).toEqual(expected);
+  });
+
+  it.each([
+    ['panics', ['valid', [], { 'start-up-exit': 1 }]],
+    ['segfaults', ['invalid', ['node-crashed'], undefined]],
+  ])('a node with a restart policy %s in its first start', async (does, expected) => {
+    expect(resultOf(await play(storeWith([{ on: 'start', does }], {}, restarts), killOfAll))).toEqual(expected);
+  });
+
+  it.each([
+    ['exits', []],
+    ['segfaults', ['node-crashed']],
+  ])('a node %s at its stop signal', async (does, anomalies) => {
+    const run = await runOf(storeWith([{ on: 'stop', does }], { faults: ['stop'] }), 'stop', { duration: 4e9 });
+    expect([run.anomalies, run.doubts]).toEqual([anomalies, []]);
+  });
+
+  it('a removed node may exit', async () => {
+    const flaws = ['n2', 'n3'].map((node) => ({ node, on: 'leave', does: 'exits' }));
+    const removal = roundOf([200, 'any', { do: 'change-members' }], [500, 'all', { do: 'silence' }]);
+    const run = await play(storeWith(flaws, { ...cluster, hooks }), removal);
+    expect(resultOf(run)).toEqual(['valid', [], { 'removed-member': 1 }]);
+  });
+
+  it('the hook `leave` hides no other crash', async () => {
+    const run = await play(
+      storeWith([{ node: 'n3', on: 'request', does: 'aborts' }], { ...cluster, hooks }),
+      killOfAll,
+    );
+    expect(run.anomalies).toEqual(['node-crashed']);
+  });
+});
