@@ -33,14 +33,17 @@ interface Naming {
 const linkedTypes: readonly (readonly [name: string, path: string, page: string])[] = [
   ['SettingDefaults', 'controller/options/define-config.ts', 'config.md#settings'],
   ['FlawFinding', 'harness/core/codec/stored.ts', 'results.md#test'],
+  ['ExemptionCounts', 'harness/core/exemptions/exemptions.ts', 'exemptions.md'],
   ['TestResult', 'harness/core/model/finding.ts', 'results.md#test'],
   ['Configuration', 'harness/core/model/configuration.ts', '../contributing/add-a-system.md#a-users-configuration'],
   ['ConfigurationReport', 'harness/core/model/configuration-report.ts', 'system-configurations.md#the-three-answers'],
   ['RequestRecorder', 'harness/core/trace/trace.ts', 'reports.md#the-trace'],
   ['Driver', 'harness/core/model/driver.ts', '../architecture.md#tests-of-points'],
   ['Steps', 'harness/core/model/steps.ts', '../architecture.md#from-a-config-file-to-a-report'],
+  ['StepControls', 'harness/core/model/steps.ts', '../architecture.md#from-a-config-file-to-a-report'],
   ['Test', 'harness/core/test/test.ts', '../architecture.md#from-a-config-file-to-a-report'],
   ['WorldFactory', 'harness/run/run-config.ts', '../architecture.md#folders'],
+  ['TrialProbes', 'harness/core/model/world.ts', '../architecture.md#folders'],
 ];
 
 export const apiEntries: readonly Entry[] = readEntries();
