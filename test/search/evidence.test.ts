@@ -98,11 +98,18 @@ it('two panics are two entries of the report', async () => {
   expect(new Set(entries.map(({ name }) => name)).size).toBe(2);
 });
 
-describe('a violation that does not repeat', () => {
+describe.each([
+  ['other', false],
+  ['the same', true],
+])('a violation that does not repeat, with %s events', (_, hasSameEvents) => {
   /** Its client invents a value in one execution. The count of executions lives outside the simulation. */
-  function serviceWrongIn(execution: number) {
+  function serviceWrongIn(execution: number, hasSameEvents: boolean) {
     let executions = 0;
-    const read = async (call: HttpOperation) => (executions === execution ? -1 : client.read(call));
+    const read = async (call: HttpOperation) => {
+      if (executions !== execution) return client.read(call);
+      if (hasSameEvents) await client.read(call);
+      return -1;
+    };
     const setup = async (): Promise<void> => void executions++;
     return storeWith([{ on: 'start', does: 'pads' }], {
       clients: { register: httpClient({ ...client, read }) },
@@ -118,7 +125,7 @@ describe('a violation that does not repeat', () => {
     ['a later seed', 'none', 3, {}],
   ])('fails with exit code 1 in %s', async (_, test, execution, options) => {
     const overrides = test === 'none' ? { duration: 1e9 } : {};
-    const { store, result } = suiteOf(serviceWrongIn(execution), test, { overrides, ...options });
+    const { store, result } = suiteOf(serviceWrongIn(execution, hasSameEvents), test, { overrides, ...options });
     const suite = await result;
     const { shown } = itemAt(itemAt(suite.findings, 0).tests, 0);
     expect(exitCodeOfSuite(suite, strict)).toBe(1);

@@ -24,6 +24,12 @@ export function removeLogs({ folder }: RunStore, history: string): void {
   for (const name of [...Object.values(logs), traceFile ?? []].flat()) rmSync(join(folder, name), { force: true });
 }
 
+/** The hash of a run covers its events, but not what a client has made of an answer. So two runs with one hash can still differ. */
+export function differenceInVerdicts(first: RunResult, second: RunResult): string | undefined {
+  const isSame = first.anomalies.join() === second.anomalies.join();
+  return isSame ? undefined : 'the run is not deterministic; it had the same events twice, but other results';
+}
+
 /** A violation stays a violation, and says that its replay may take another course. */
 export function asUnrepeatable<Run extends RunResult>(run: Run, difference: string): Run {
   if (run.unrepeatable !== undefined) return run;

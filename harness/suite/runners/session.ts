@@ -16,7 +16,14 @@ import { isSeedEnough } from '../results/runs.ts';
 import type { Mutator } from '../search/corpus.ts';
 import type { Pool } from '../workers/pool.ts';
 import type { CrashResult, Planned, RecordTask, ShrinkTask, Task, TaskBase, TaskResult } from '../workers/task.ts';
-import { asUnrepeatable, describeUnrepeatable, type Execution, removeLogs, writeLogs } from './first-execution.ts';
+import {
+  asUnrepeatable,
+  describeUnrepeatable,
+  differenceInVerdicts,
+  type Execution,
+  removeLogs,
+  writeLogs,
+} from './first-execution.ts';
 
 export interface SimOptions extends ExamineOptions {
   /** Also tries a few crash points of a test that must pass (`crash-trials.ts`). */
@@ -119,6 +126,8 @@ export function saveProgress({ options, base }: Session, update: Partial<TestPro
 interface RecordOptions extends Pick<RecordTask, 'hash' | 'twice' | 'brief'> {
   /** The execution with that hash, if it has failed. It is stored if this one differs. */
   readonly first?: Execution;
+  /** The execution with that hash, if it has not failed. */
+  readonly passed?: RunResult;
   /** The last part of the file name. Default: the variant. */
   readonly name?: string;
 }
@@ -127,7 +136,7 @@ interface RecordOptions extends Pick<RecordTask, 'hash' | 'twice' | 'brief'> {
 export async function record(
   session: Session<TaskOptions>,
   { seed, schedule }: Planned,
-  { name = session.base.variant, first, ...options }: RecordOptions = {},
+  { name = session.base.variant, first, passed, ...options }: RecordOptions = {},
   pool = session.pool,
 ): Promise<RunResult | undefined> {
   const { target, pattern, test, store } = session.options;
@@ -140,7 +149,9 @@ export async function record(
   const unrepeatable = (failed: Execution, difference: string | undefined): RunResult =>
     saveFirstExecution(session, difference ? { ...failed, run: asUnrepeatable(failed.run, difference) } : failed, name);
   if (result?.kind !== 'record') return first && unrepeatable(first, own.options.errors[0]?.message);
-  const { run, lines, differs, failedAgain } = result;
+  const { run, lines, failedAgain } = result;
+  const earlier = first?.run ?? passed;
+  const differs = result.differs ?? (earlier && differenceInVerdicts(earlier, run));
   if (differs === undefined) return save(session, run, name, { lines });
   if (!isSystem(target)) {
     noteError(session, { seed, message: differs, isRepeatable: true });

@@ -47,7 +47,8 @@ export function simulatedTrials(pool: Pool, options: SimOptions): TrialRunner {
       // A run that was stopped has no hash, and would keep a worker busy again.
       if (run.hash === undefined && run.file !== undefined) return run;
       const first = failedTrials.get(run.seed);
-      return record(session, run, { name: nameOf(run), ...defined({ hash: run.hash, first }) });
+      const earlier = first === undefined ? { passed: run } : { first };
+      return record(session, run, { name: nameOf(run), ...defined({ hash: run.hash }), ...earlier });
     },
     async shrink({ run: { history, seed, hash, unrepeatable }, anomaly, signature }) {
       if (history === undefined || hash === undefined || unrepeatable !== undefined) return undefined;

@@ -24,7 +24,7 @@ import {
   verifiedOf,
   withFewAnomalies,
 } from '../results/runs.ts';
-import { asUnrepeatable, describeUnrepeatable } from '../runners/first-execution.ts';
+import { asUnrepeatable, describeUnrepeatable, differenceInVerdicts } from '../runners/first-execution.ts';
 import { pathsOf } from '../search/corpus.ts';
 import { tryFaultPlans } from '../search/fault-plans.ts';
 import { failedAt, runScript } from '../shrink/seeded-script.ts';
@@ -145,7 +145,8 @@ async function record(context: Context, task: TaskOf<'record'>): Promise<TaskRes
   const { interrupted: _, ...result } = brief ? withFewAnomalies(run) : run;
   const again = twice || (twice === false && run.valid === 'invalid') ? await runTest(context, task) : run;
   if ('kind' in again) return again;
-  const differs = (hash ?? again.hash) === run.hash ? undefined : await describeDifference(context, task);
+  const hasSameEvents = (hash ?? again.hash) === run.hash;
+  const differs = hasSameEvents ? differenceInVerdicts(run, again) : await describeDifference(context, task);
   const failedAgain = again.valid === 'invalid' && run.valid !== 'invalid' ? again : undefined;
   return { kind: 'record', run: result, ...(brief ? {} : { lines }), ...defined({ differs, failedAgain }) };
 }
