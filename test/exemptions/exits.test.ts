@@ -2,8 +2,9 @@
 import { describe, expect, it } from 'vitest';
 import { event, fault, historyOf } from '../../checkers/lib/history.fixture.ts';
 import { type ExitPolicy, exemptionsOfExits, unexemptDeaths } from '../../harness/core/exemptions/exits.ts';
-import { signatureOf } from '../../harness/core/exemptions/fatal-exits.ts';
+import { describeExit, signatureOf } from '../../harness/core/exemptions/fatal-exits.ts';
 import type { Fault, NodeEvent } from '../../harness/core/model/types.ts';
+import { RecentOutput } from '../../harness/worlds/common/last-output.ts';
 import { cluster, hook, killOfAll, play, quiet, roundOf, runOf, storeWith } from '../search/store.fixture.ts';
 
 const exit = (at: number, code: number, name = 'Error: lost', node = 'n1'): NodeEvent => ({
@@ -31,6 +32,7 @@ const full = fault('disk-full', ['n1'], 1000, 2000, { mayKill: ['disk-full'] });
 
 it.each<[string, string, NodeEvent[], Fault[]]>([
   ['code 0 and a restart', 'clean-exit', [restarted(500, 0)], []],
+  ['code 0 after a logged error', 'clean-exit', [restarted(500, 0, 'TypeError: x is undefined')], []],
   ['code 0 without a restart', 'bug', [exit(500, 0)], []],
 
   ['an error during a fault', 'restart-policy', [restarted(1500, 1)], [cut]],
@@ -162,4 +164,37 @@ describe('in a run', () => {
     );
     expect(run.anomalies).toEqual(['node-crashed']);
   });
+});
+
+describe('a crash with much output after it', () => {
+  function summaryOf(first: string[], further: string, afterMs: number): string {
+    const output = new RecentOutput();
+    for (const line of first) output.add(line, 0);
+    for (let count = 0; count < 1000; count++) output.add(further, afterMs);
+    return output.summary();
+  }
+
+  it.each([
+    [['AssertionError [ERR_ASSERTION]: Expected values to be equal:', '+ actual - expected'], "+   error: 'none',"],
+    [['TypeError: x is undefined', '    at main.js:1:1'], 'closing a connection'],
+    [['panic: gap in the log', ''], '\t/src/main.go:12'],
+  ])('is still explained by %j', (first, further) => {
+    expect(summaryOf(first, further, 5000)).toBe(first[0]);
+  });
+
+  it('keeps the message of a panic of Rust', () => {
+    const first = ["thread 'main' panicked at src/log.rs:9:5:", 'gap'];
+    expect(summaryOf(first, '   7: core::ops::call', 0)).toBe(first.join(' '));
+  });
+
+  it('is an error that the program has survived, if that output goes on for more than 5 s', () => {
+    expect(summaryOf(['TypeError: x is undefined'], 'served a request', 5001)).toBe('served a request');
+  });
+});
+
+it.each([
+  ['listening', 'listening (then exit code 3)'],
+  ['Error: lost', 'Error: lost'],
+])('an exit after the line %j is described as %j', (line, text) => {
+  expect(describeExit(exit(0, 3, line))).toBe(text);
 });

@@ -59,10 +59,13 @@ export const isProgrammingError = (exit: Exit): boolean =>
 /** A fatal signal, a panic or a programming error. */
 export const isFatal = (exit: Exit): boolean => fatalSignalOf(exit) !== undefined || isCrashLine(exit.name ?? '');
 
-/** The explanation of an exit, with its signal. */
+/** The explanation of an exit, with its signal. An ordinary line of the log is not passed off as a reason. */
 export function describeExit(exit: Exit): string {
-  const signal = fatalSignalOf(exit);
-  return `${signal === undefined ? '' : `${signal}, `}${exit.name ?? 'no reason given'}`;
+  const { name = 'no reason given' } = exit;
+  const [signal, code] = [fatalSignalOf(exit), exitCodeOf(exit)];
+  if (signal !== undefined) return `${signal}, ${name}`;
+  const isReason = code === undefined || isCrashLine(name) || /error|exception|fatal|panic|without output/i.test(name);
+  return isReason ? name : `${name} (then exit code ${code})`;
 }
 
 /** The same for two exits with the same cause. It is a hash, so that it cannot show a secret. */

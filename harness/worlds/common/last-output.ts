@@ -8,22 +8,41 @@ import { truncate } from '../../core/measure/format.ts';
 /** Enough lines for an error and its stack trace. */
 const recentLineCount = 40;
 
-const goPanic = /^(panic|fatal error): /;
-const goFrame = /^\t.*\.(go|s):\d+/;
+/** For how long a program may go on printing after a crash: a diff, the stacks of its threads, or the steps of its shutdown. */
+const aftermathMs = 5000;
 
-/** Adds a line to the latest ones. Go may print thousands of frames, so its panic stays first for as long as those go on. */
-export function addRecentLine(lines: string[], line: string): void {
-  if (lines.push(line) <= recentLineCount) return;
-  const isInPanic = goPanic.test(lines[0] as string) && lines.some((one) => goFrame.test(one));
-  lines.splice(isInPanic ? 1 : 0, 1);
+/** The end of a process's output. The announcement of a crash stays, however many lines follow it at once. */
+export class RecentOutput {
+  readonly #lines: string[] = [];
+  /** The latest announcement, with the line after it, which may have its message. */
+  #crash: { readonly lines: string[]; readonly atMs: number } | undefined;
+
+  get isEmpty(): boolean {
+    return this.#lines.length === 0;
+  }
+
+  add(line: string, atMs: number): void {
+    if (this.#lines.push(line) > recentLineCount) this.#lines.shift();
+    if (this.#crash?.lines.length === 1) this.#crash.lines.push(line);
+    if (!/^\s/.test(line) && isCrashLine(line)) this.#crash = { lines: [line], atMs };
+    else if (this.#crash !== undefined && atMs - this.#crash.atMs > aftermathMs) this.#crash = undefined;
+  }
+
+  /** The line that best explains an exit. */
+  summary(): string {
+    const crash = this.#crash?.lines ?? [];
+    return lastOutputOf([...crash, ...this.#lines]);
+  }
 }
 
 export function lastOutputOf(lines: readonly string[]): string {
   const nonEmpty = lines.filter((line) => line.trim() !== '');
   // Built-in nodes log a crash as JSON. Other programs log errors unindented; indented lines belong to a stack trace,
-  // and a line in parentheses is a remark on the error before it.
+  // and a line in parentheses or of a diff belongs to the error before it.
   const crash = nonEmpty.map(crashOf).findLast((message) => message !== undefined) ?? panicIn(nonEmpty);
-  return crash ?? nonEmpty.findLast((line) => /^(?=[^\s(]).*(error|fatal|panic)/i.test(line)) ?? nonEmpty.at(-1) ?? '';
+  return (
+    crash ?? nonEmpty.findLast((line) => /^(?![\s(]|[+-] ).*(error|fatal|panic)/i.test(line)) ?? nonEmpty.at(-1) ?? ''
+  );
 }
 
 /** Finds the first line of a panic or a failed assertion, whose stack trace may look like further errors. */

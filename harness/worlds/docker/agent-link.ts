@@ -10,7 +10,7 @@ import type Docker from 'dockerode';
 import { formatDuration } from '../../core/measure/format.ts';
 import type { Evidence } from '../../core/model/types.ts';
 import { type HarnessError, HostOverload } from '../../core/util/errors.ts';
-import { addRecentLine, lastOutputOf } from '../common/last-output.ts';
+import { RecentOutput } from '../common/last-output.ts';
 import {
   type AgentEvent,
   type AgentReply,
@@ -104,11 +104,11 @@ function linkTo(container: Docker.Container, stream: Duplex): AgentLink {
   container.modem.demuxStream(stream, out, err);
 
   const pending = new Map<number, { resolve(reply: AgentReply): void; reject(error: Error): void }>();
-  let errors: string[] = [];
+  let errors = new RecentOutput();
   let dead = false;
   let silentBeats = 0;
   const listeners: ((event: AgentEvent) => void)[] = [];
-  const exitError = (): Error => new Error(`the fault agent exited: ${lastOutputOf(errors) || 'no output'}`);
+  const exitError = (): Error => new Error(`the fault agent exited: ${errors.summary() || 'no output'}`);
   const onExit = (): void => {
     dead = true;
     clearInterval(heartbeat);
@@ -116,7 +116,7 @@ function linkTo(container: Docker.Container, stream: Duplex): AgentLink {
     pending.clear();
   };
   createInterface({ input: err }).on('line', (line) => {
-    addRecentLine(errors, line);
+    errors.add(line, performance.now());
   });
   createInterface({ input: out }).on('line', (line) => {
     const reply = JSON.parse(line) as AgentReply | AgentEvent;
@@ -151,7 +151,8 @@ function linkTo(container: Docker.Container, stream: Duplex): AgentLink {
     write({ do: 'beat' });
     silentBeats = pending.size === 0 ? 0 : silentBeats + 1;
     if (silentBeats !== maxUnansweredBeats) return;
-    errors = [`no response for ${(maxUnansweredBeats * heartbeatMs) / 1000} s`];
+    errors = new RecentOutput();
+    errors.add(`no response for ${(maxUnansweredBeats * heartbeatMs) / 1000} s`, performance.now());
     container.kill().catch(() => {});
   }, heartbeatMs);
   heartbeat.unref();

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type Duplex, PassThrough } from 'node:stream';
 import type Docker from 'dockerode';
 import { createLineSplitter, type LineSplitter } from '#harness/core/util/lines';
-import { addRecentLine, lastOutputOf } from '../../common/last-output.ts';
+import { RecentOutput } from '../../common/last-output.ts';
 import type { Engine } from '../engine/engine.ts';
 
 /** The output of one process. */
@@ -41,12 +41,12 @@ export function createOutput(
   listener: { line(stdout: string): void; output(redacted: string): void },
 ): Output {
   let count = 0;
-  let last: string[] = [];
+  let last = new RecentOutput();
   let mark: { readonly line: string; missing: number; resolve(): void } | undefined;
   return {
-    summary: () => lastOutputOf(last),
+    summary: () => last.summary(),
     forget() {
-      last = [];
+      last = new RecentOutput();
     },
     awaitMark: (line) =>
       new Promise((resolve) => {
@@ -59,7 +59,7 @@ export function createOutput(
       if (isTty) stream.pipe(stdout, { end: false });
       else engine.modem.demuxStream(stream, stdout, stderr);
       stream.on('error', () => {});
-      last = [];
+      last = new RecentOutput();
       follow(stdout, createLineSplitter(listener.line, maxNoteLength));
       for (const input of [stdout, stderr]) {
         const splitter = createLineSplitter((text) => {
@@ -70,7 +70,7 @@ export function createOutput(
           }
           const redacted = redact(text);
           count++;
-          addRecentLine(last, redacted);
+          last.add(redacted, performance.now());
           listener.output(redacted);
         });
         follow(input, splitter);

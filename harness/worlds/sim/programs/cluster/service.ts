@@ -9,7 +9,7 @@ import { errorMessage } from '#harness/core/util/errors';
 import { memoryLimitOf } from '#harness/worlds/common/container-memory';
 import { crashWhileStopping, exitEventOf } from '#harness/worlds/common/exit-event';
 import { helperExitError, mayFinish } from '#harness/worlds/common/helpers';
-import { addRecentLine, lastOutputOf } from '#harness/worlds/common/last-output';
+import { RecentOutput } from '#harness/worlds/common/last-output';
 import { createRestartPolicy, policyOf } from '#harness/worlds/common/restart-policy';
 import type { StartingNode } from '#harness/worlds/common/start-up/model';
 import type { Tasks } from '#harness/worlds/common/tasks';
@@ -45,18 +45,18 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
   const isHelper = !Object.hasOwn(roles, id);
   const restartDelayMs = createRestartPolicy(policyOf(settings));
   const substitutions = new Set<string>();
-  let recentLines: string[] = [];
+  let recent = new RecentOutput();
   let lines = 0;
   let startedAt = 0;
   let exitCode: number | undefined;
   /** The incarnation that the restart policy is about to replace. */
   let restarting: number | undefined;
-  const lastOutput = (): string => logs.mask(lastOutputOf(recentLines));
+  const lastOutput = (): string => logs.mask(recent.summary());
 
   const exited = (status: number | string, error: unknown): void => {
     const code = codeOf(status);
     exitCode = code;
-    if (error !== undefined && recentLines.length === 0) recentLines.push(errorMessage(error));
+    if (error !== undefined && recent.isEmpty) recent.add(errorMessage(error), scheduler.now / 1e6);
     const delayMs = restartDelayMs(code, (scheduler.now - startedAt) / 1e6);
     const restarts = delayMs !== undefined;
     if (restarts) {
@@ -96,7 +96,7 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
         if (crash !== undefined && !isHelper) recorder.event({ at: clients.now(), node: id, ...crash });
       },
       printed(_, line) {
-        addRecentLine(recentLines, line);
+        recent.add(line, scheduler.now / 1e6);
         lines++;
         logs.write(id, line);
       },
@@ -107,7 +107,7 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
         noteOnce(substitutionNote, `${what} was not available`);
       },
       changed(kind) {
-        if (kind === 'started') [recentLines, startedAt] = [[], scheduler.now];
+        if (kind === 'started') [recent, startedAt] = [new RecentOutput(), scheduler.now];
         // Clients get no faults, so they must not be left with half-open connections.
         if (kind === 'power-cut') {
           for (const socket of clients.host.sockets()) if (socket.peer.host === host) socket.wasReset();
