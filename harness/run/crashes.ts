@@ -2,7 +2,7 @@
 import { unexemptDeaths } from '../core/exemptions/exits.ts';
 import { describeExit, isFatal, signatureOf } from '../core/exemptions/fatal-exits.ts';
 import { serviceOf } from '../core/faults/topology.ts';
-import type { Death } from '../core/measure/deaths.ts';
+import { type Death, isRestarted } from '../core/measure/deaths.ts';
 import { truncate } from '../core/measure/format.ts';
 import { recoveryAnomalies } from '../core/measure/no-recovery.ts';
 import { firstFaultAt } from '../core/measure/phases.ts';
@@ -24,7 +24,16 @@ export const crashesOf = (history: History, policy: CrashPolicy = {}): string[] 
   unexemptDeaths(history, policy)
     .filter((death) => !isViolation(death, history, policy))
     .slice(0, maxListed)
-    .map(describe);
+    .map((death) => (isUnexplainedRestart(death, policy) ? withHint(describe(death), death) : describe(death)));
+
+const isUnexplainedRestart = ({ event, of }: Death, { acceptedCrashes }: CrashPolicy): boolean =>
+  acceptedCrashes !== undefined && of === 'bug' && isRestarted(event) && !isFatal(event);
+
+const withHint = (text: string, death: Death): string =>
+  `${text.replace(/\.$/, '')}. No recent fault explains that. ${howToAccept(death)}`;
+
+const howToAccept = ({ event }: Death): string =>
+  `If that is normal, add \`accept: { crashes: ['${serviceOf(event.node)}'] }\``;
 
 /** A failing verdict if a node of a user's service has crashed, and no other checker reports that. */
 export function crashVerdicts(history: History, policy: CrashPolicy): readonly Verdict[] {
@@ -51,10 +60,9 @@ function isViolation({ event, of }: Death, history: History, policy: CrashPolicy
 function anomalyOf(death: Death, history: History): Anomaly {
   const { event } = death;
   const title = event.at < firstFaultAt(history) ? 'Crash without any fault' : 'Crash';
-  const hint = `If that is normal, add \`accept: { crashes: ['${serviceOf(event.node)}'] }\`.`;
   return {
     name: 'node-crashed',
-    because: `${title}: ${describe(death).replace(/\.$/, '')}. ${hint}`,
+    because: `${title}: ${describe(death).replace(/\.$/, '')}. ${howToAccept(death)}.`,
     operations: [],
     at: event.at,
     signature: signatureOf(event),

@@ -4,6 +4,7 @@ import { event, fault, historyOf } from '../../checkers/lib/history.fixture.ts';
 import { type ExitPolicy, exemptionsOfExits, unexemptDeaths } from '../../harness/core/exemptions/exits.ts';
 import { describeExit, signatureOf } from '../../harness/core/exemptions/fatal-exits.ts';
 import type { Fault, NodeEvent } from '../../harness/core/model/types.ts';
+import { crashesOf } from '../../harness/run/crashes.ts';
 import { RecentOutput } from '../../harness/worlds/common/last-output.ts';
 import { cluster, hook, killOfAll, play, quiet, roundOf, runOf, storeWith } from '../search/store.fixture.ts';
 
@@ -197,4 +198,11 @@ it.each([
   ['Error: lost', 'Error: lost'],
 ])('an exit after the line %j is described as %j', (line, text) => {
   expect(describeExit(exit(0, 3, line))).toBe(text);
+});
+
+it('an exit that makes a test under load inconclusive says why, and what to do', () => {
+  const history = historyOf({ events: [restarted(13_000, 1)], faults: [cut] });
+  expect(crashesOf(history, { acceptedCrashes: [] })).toEqual([
+    expect.stringMatching(/Error: lost\. No recent fault explains that\. If that is normal, add `accept/),
+  ]);
 });
