@@ -90,7 +90,9 @@ async function start(folder: string, nodes: readonly string[], options?: Compose
     expect([evidence, await heal()]).toMatchObject([{ took: true }, { took: true }]);
     return evidence.how;
   };
-  const eventsOf = (id: string) => recorder.soFar().events.flatMap(({ node, kind }) => (node === id ? [kind] : []));
+  // Each exit during the start leaves a note, and their number depends on timing.
+  const eventsOf = (id: string) =>
+    recorder.soFar().events.flatMap(({ node, kind }) => (node === id && kind !== 'note' ? [kind] : []));
   return { world, sh, injectAndHeal, eventsOf, said };
 }
 
