@@ -25,7 +25,7 @@ const phases = [
   // The lanes take about the same time on two cores. The container tests mostly wait for faults to pass in real time.
   [
     {
-      unit: (node) => vitest(node, '--project', 'shared', '--project', 'isolated'),
+      unit: (node) => vitest(node, '--project', 'shared'),
     },
     {
       e2e: (node) => vitest(node, '--config', 'vitest.e2e.config.ts', '--exclude', inChromium),
@@ -37,6 +37,7 @@ const phases = [
       lint: async (node) => Math.max(await biome(node, '.'), await lintC(node), await lintPerl(node)),
       typecheck,
       knip: (node) => node('node_modules/knip/bin/knip.js'),
+      isolated: (node) => vitest(node, '--project', 'isolated'),
     },
   ],
   [

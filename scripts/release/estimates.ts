@@ -10,6 +10,7 @@ const seconds: Readonly<Record<string, number>> = {
   browser: 45,
 
   'all/unit': 900,
+  'all/isolated': 120,
   'all/contracts': 480,
   'all/e2e': 120,
   'all/containers': 330,

@@ -18,7 +18,7 @@ const seed = 1;
 export function releasePieces(): Piece[] {
   return [
     // What `npm test` only samples.
-    ...['unit', 'contracts', 'e2e', 'containers'].map((stage) =>
+    ...['unit', 'isolated', 'contracts', 'e2e', 'containers'].map((stage) =>
       piece(`all/${stage}`, [['scripts/test.mjs', '--all', stage]], needsEverything),
     ),
     patternsPiece(seed),
