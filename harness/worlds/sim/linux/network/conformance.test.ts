@@ -7,7 +7,8 @@ describeConformance('sockets', () => {
     for (const seed of seeds) await expectSame([name], { seed });
   });
 
-  test.each(['connections', 'streams', 'tcp_info', 'datagrams'])('%s, on loopback and on the network', async (name) => {
+  const onBoth = ['connections', 'shared_listener', 'streams', 'tcp_info', 'datagrams'];
+  test.each(onBoth)('%s, on loopback and on the network', async (name) => {
     for (const address of [loopback, addressOf(0)]) await expectSame([name], { address });
   });
 

@@ -136,7 +136,6 @@ SYSCALL(listen, int descriptor, unsigned backlog) {
   if (socket->state != UNCONNECTED || bind_if_needed(socket) < 0 || !socket->is_bound) return -EINVAL;
   if (is_taken(socket, true)) return -EADDRINUSE;
   socket->state = LISTENING;
-  socket->owner = current->process->id;
   // The simulator also learns of a listener on 127.0.0.1, so that it can explain why clients do not reach it.
   if (is_reachable_from_outside(socket) || (is_internet(socket) && !socket->local.is_ipv6)) {
     attach_to_network(socket);

@@ -10,7 +10,6 @@ void join(Socket *one, Socket *other) {
 Socket *queue_connection(Socket *listener, const Address *local, const Address *remote) {
   Socket *socket = create_socket(listener->family, listener->type, 0);
   socket->state = CONNECTED;
-  socket->owner = listener->owner;
   socket->local = *local;
   socket->remote = *remote;
   socket->sent_at = socket->received_at = now;
@@ -149,7 +148,6 @@ SYSCALL(accept4, int descriptor, void *address, socklen_t *size, int flags) {
   if (error < 0) return error;
   if (flags & ~(SOCK_NONBLOCK | SOCK_CLOEXEC)) return -EINVAL;
   if (listener->type == SOCK_DGRAM) return -EOPNOTSUPP;
-  require_owner(listener);
   Deadline deadline = deadline_of(listener->receive_timeout);
   while (listener->state == LISTENING && listener->received.size == 0) {
     error = await_file(&listener->file, 0, deadline);

@@ -6,13 +6,11 @@
 
 static long read_socket(File *file, Transfer *transfer) {
   Socket *socket = (Socket *)file;
-  require_owner(socket);
   return socket->type == SOCK_STREAM ? read_stream(socket, transfer) : read_datagram(socket, transfer);
 }
 
 static long write_socket(File *file, Transfer *transfer) {
   Socket *socket = (Socket *)file;
-  require_owner(socket);
   return socket->type == SOCK_STREAM ? write_stream(socket, transfer) : write_datagram(socket, transfer);
 }
 
@@ -70,13 +68,6 @@ long use_socket(int descriptor, Socket **socket) {
 
 bool is_internet(const Socket *socket) {
   return socket->family == AF_INET || socket->family == AF_INET6;
-}
-
-void require_owner(Socket *socket) {
-  if (socket->owner == 0 || socket->owner == current->process->id || !is_internet(socket)) return;
-  const Process *owner = find_process(socket->owner);
-  if (owner != NULL && !owner->has_exited) halt(HALT_SHARED_SOCKET, 0);
-  socket->owner = current->process->id;
 }
 
 long take_error(Socket *socket) {

@@ -27,7 +27,6 @@ typedef struct Socket {
   File file;
   int family, type;
   SocketState state;
-  int owner; // of a listener and its connections: the process that serves them
   Address local, remote;
   bool is_bound;
   struct Socket *next_bound;
@@ -55,8 +54,6 @@ typedef struct Socket {
 Socket *create_socket(int family, int type, int flags) __attribute__((returns_nonnull));
 long use_socket(int descriptor, Socket **socket);
 bool is_internet(const Socket *socket);
-// Halts the machine if another running process serves this network socket. Servers of concurrent processes are refused.
-void require_owner(Socket *socket);
 long take_error(Socket *socket);
 Deadline deadline_of(long timeout);
 

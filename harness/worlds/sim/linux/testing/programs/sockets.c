@@ -44,6 +44,26 @@ CASE(connections) {
   show_read(server, 1);
 }
 
+CASE(shared_listener) {
+  struct sockaddr_in address = ipv4(arguments[0], 0);
+  int listener = bound_socket(SOCK_STREAM, &address), clients[2];
+  listen(listener, 2);
+  for (int i = 0; i < 2; i++) {
+    if (fork() != 0) continue;
+    // A worker accepts, and its own child answers.
+    int server = accept(listener, NULL, NULL);
+    if (fork() == 0) _exit(write(server, buffer, read(server, buffer, 9)) < 0);
+    _exit(wait(NULL) < 0);
+  }
+  for (int i = 0; i < 2; i++) SHOW(connect(clients[i] = socket(AF_INET, SOCK_STREAM, 0), &address, sizeof address));
+  for (int i = 0; i < 2; i++) {
+    SHOW(write(clients[i], "hello", 5));
+    show_read(clients[i], 9);
+    show_read(clients[i], 9);
+    SHOW(status_of(-1));
+  }
+}
+
 CASE(streams) {
   int pair[2];
   tcp_pair(arguments[0], pair);
