@@ -26,7 +26,12 @@ const RecordLock = { read: 0, write: 1, unlock: 2 };
 const encodeLock = struct(32, { type: [0, 2], start: [8, 8], length: [16, 8], process: [24, 4] });
 
 const Request = { unread: 0x541b, unsent: 0x5411, clone: 0x4004_9409, generation: 0x8008_7601 };
-const terminalRequests = 0x54;
+
+/** From `TCGETS` to the last request of ioctl_tty(2). The kernel has taken those in this range that any file knows. */
+function isForTerminal(request: number): boolean {
+  const typeAndNumber = request & 0xffff;
+  return typeAndNumber >= 0x5401 && typeAndNumber <= 0x545d && request !== Request.unsent;
+}
 
 export const controlCalls: Handlers = {
   flock(call) {
@@ -52,8 +57,7 @@ export const controlCalls: Handlers = {
     const inode = call.inode(0);
     if (request === Request.unread) return call.output(2, ints(inode.size() - call.file(0, 'ENOTTY').position));
     if (request === Request.clone) throw new Errno('EOPNOTSUPP');
-    const needsTerminal = ((request >> 8) & 0xff) === terminalRequests && request !== Request.unsent;
-    if (needsTerminal || request === Request.generation) throw new Errno('ENOTTY');
+    if (isForTerminal(request) || request === Request.generation) throw new Errno('ENOTTY');
     if (typeOf(inode) === FileType.socket) return describeInterface(call, request);
     throw new Missing('ENOTTY', `request ${hex(request)}`);
   },

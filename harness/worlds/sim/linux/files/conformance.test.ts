@@ -9,7 +9,7 @@ describeConformance('files', () => {
     },
   );
 
-  test.each(['pipes', 'polling'])('%s, whatever the schedule', async (name) => {
+  test.each(['pipes', 'signal_driven', 'polling'])('%s, whatever the schedule', async (name) => {
     for (const seed of seeds) await expectSame([name], { seed });
   });
 

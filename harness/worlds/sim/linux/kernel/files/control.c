@@ -4,6 +4,22 @@
 
 #define CHANGEABLE_FLAGS (O_APPEND | O_NONBLOCK | O_DIRECT | O_NOATIME)
 
+static long set_flags(File *file, int flags) {
+  if ((flags & O_DIRECT) && file->handle == 0) {
+    return file->type->mode == S_IFIFO ? missing("flags", O_DIRECT, EINVAL) : -EINVAL;
+  }
+  int changeable = CHANGEABLE_FLAGS | (can_signal(file) ? O_ASYNC : 0);
+  file->flags = (file->flags & ~changeable) | (flags & changeable);
+  return 0;
+}
+
+static long switch_flag(File *file, int flag, const int *argument) {
+  int is_on;
+  if (!copy_checked(&is_on, argument, sizeof is_on)) return -EFAULT;
+  if (is_on && flag == O_ASYNC && !can_signal(file)) return -ENOTTY;
+  return set_flags(file, is_on ? file->flags | flag : file->flags & ~flag);
+}
+
 SYSCALL(fcntl, int descriptor, int command, long argument) {
   File *file = find_file(descriptor);
   if (file == NULL) return -EBADF;
@@ -21,9 +37,14 @@ SYSCALL(fcntl, int descriptor, int command, long argument) {
   case F_GETFL:
     return file->flags;
   case F_SETFL:
-    if (argument & O_ASYNC) return missing("flags", O_ASYNC, EINVAL);
-    file->flags = (file->flags & ~CHANGEABLE_FLAGS) | (argument & CHANGEABLE_FLAGS);
-    return 0;
+    return file->flags & O_PATH ? -EBADF : set_flags(file, argument);
+  case F_SETOWN:
+  case F_GETOWN:
+  case F_SETOWN_EX:
+  case F_GETOWN_EX:
+  case F_SETSIG:
+  case F_GETSIG:
+    return control_owner(file, command, argument);
   case F_GETPIPE_SZ:
   case F_SETPIPE_SZ:
     return control_pipe(file, command, argument);
@@ -34,18 +55,19 @@ SYSCALL(fcntl, int descriptor, int command, long argument) {
 
 SYSCALL(ioctl, int descriptor, unsigned request, int *argument) {
   File *file = find_file(descriptor);
-  if (file == NULL) return -EBADF;
+  if (file == NULL || (file->flags & O_PATH)) return -EBADF;
   switch (request) {
   case FIONBIO:
-    return sys_fcntl(descriptor, F_SETFL, *argument ? file->flags | O_NONBLOCK : file->flags & ~O_NONBLOCK);
+    return switch_flag(file, O_NONBLOCK, argument);
+  case FIOASYNC:
+    return switch_flag(file, O_ASYNC, argument);
   case FIOCLEX:
     return sys_fcntl(descriptor, F_SETFD, FD_CLOEXEC);
   case FIONCLEX:
     return sys_fcntl(descriptor, F_SETFD, 0);
   case FIONREAD:
     if (file->type->unread == NULL) return forward_current_call();
-    *argument = file->type->unread(file);
-    return 0;
+    return copy_checked(argument, &(int){file->type->unread(file)}, sizeof *argument) ? 0 : -EFAULT;
   default:
     return forward_current_call();
   }

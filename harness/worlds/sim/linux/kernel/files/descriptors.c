@@ -3,9 +3,12 @@
 
 #define CLOSE_RANGE_ON_EXEC 4
 
+// Far above the inodes of the file system.
+static long last_number = 1L << 30;
+
 void *create_file(const FileType *type, int flags) {
   File *file = allocate(type->size);
-  *file = (File){.type = type, .references = 1, .flags = flags & ~O_CLOEXEC};
+  *file = (File){.type = type, .references = 1, .flags = flags & ~O_CLOEXEC, .number = ++last_number};
   return file;
 }
 

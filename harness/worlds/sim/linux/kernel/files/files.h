@@ -47,7 +47,10 @@ struct File {
   int references;
   int flags;  // O_*
   int handle; // the simulator's number for a file of the file system, or 0
+  // The inode that fstat shows if it has no handle. The ends of a pipe share it.
+  long number;
   Watch *watches;
+  struct f_owner_ex owner; // gets SIGIO
 };
 
 struct Descriptor {
@@ -98,6 +101,14 @@ long await_file(File *file, int flags, Deadline deadline);
 // epoll.c
 void notify_watches(File *file, unsigned events);
 void remove_watches(File *file);
+
+// async.c
+bool can_signal(const File *file);
+void signal_owner(const File *file);
+long control_owner(File *file, int command, long argument);
+
+// commands.c
+void obey_file_command(const Record *command);
 
 // stored.c
 long install_stored_file(int handle, int flags);

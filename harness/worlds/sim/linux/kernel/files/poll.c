@@ -12,6 +12,7 @@ void announce(File *file, unsigned events) {
   wake_all(file);
   wake_all(&any_file);
   notify_watches(file, events);
+  signal_owner(file);
 }
 
 long await_file(File *file, int flags, Deadline deadline) {

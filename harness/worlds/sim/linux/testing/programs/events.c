@@ -45,6 +45,41 @@ CASE(pipes) {
   SHOW(write(ends[1], "x", 1));
 }
 
+static void show_sigio(void) {
+  sigset_t set;
+  sigemptyset(&set);
+  sigaddset(&set, SIGIO);
+  sigprocmask(SIG_BLOCK, &set, NULL);
+  SHOW(sigtimedwait(&set, NULL, &(struct timespec){0, 0}));
+}
+
+CASE(signal_driven) {
+  int ends[2], file = creat("a", 0666), on = 1, off = 0;
+  show_sigio();
+  SHOW(ioctl(file, FIOASYNC, &on));
+  SHOW(ioctl(file, FIOASYNC, &off));
+  SHOW(fcntl(file, F_SETFL, O_ASYNC) < 0 || fcntl(file, F_GETFL) & O_ASYNC);
+  SHOW(ioctl(file, FIONBIO, NULL));
+  SHOW(fcntl(file, F_SETOWN, 1 << 30));
+  for (int is_pipe = 0; is_pipe < 2; is_pipe++) {
+    SHOW(is_pipe ? pipe(ends) : socketpair(AF_UNIX, SOCK_STREAM, 0, ends));
+    SHOW(ioctl(ends[0], FIOASYNC, &on));
+    SHOW(fcntl(ends[0], F_GETFL) & O_ASYNC);
+    SHOW(write(ends[1], "a", 1));
+    show_sigio();
+    SHOW(fcntl(ends[0], F_SETOWN, getpid()));
+    SHOW(fcntl(ends[0], F_GETOWN) == getpid());
+    SHOW(write(ends[1], "b", 1));
+    show_sigio();
+    SHOW(fcntl(ends[0], F_SETFL, 0));
+    SHOW(write(ends[1], "c", 1));
+    show_sigio();
+    SHOW(fcntl(ends[0], F_SETFL, O_ASYNC));
+    close(ends[1]);
+    show_sigio();
+  }
+}
+
 CASE(polling) {
   int epoll = epoll_create1(0), outer = epoll_create1(0), counter = eventfd(0, EFD_NONBLOCK | EFD_SEMAPHORE);
   struct epoll_event event = {.events = EPOLLIN}, found[4];
