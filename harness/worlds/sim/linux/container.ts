@@ -23,6 +23,7 @@ import { explainHalt, Halt } from './halts.ts';
 import type { KernelTools } from './link/addon.ts';
 import { Link } from './link/link.ts';
 import type { Notice } from './link/protocol.ts';
+import { CallLog } from './log/call-log.ts';
 import { ipNumber } from './network/addresses.ts';
 import { Sockets } from './network/sockets.ts';
 import { residentMemory } from './resident-memory.ts';
@@ -50,6 +51,7 @@ export class Container implements RunningProgram {
   private readonly machine: Machine;
   private readonly system: System;
   private readonly sockets: Sockets;
+  private readonly log: CallLog | undefined;
   private readonly processes = new Map<number, Process>();
   private readonly decoders = { stdout: new StringDecoder(), stderr: new StringDecoder() };
   private readonly postRun: (value: undefined) => void;
@@ -84,6 +86,7 @@ export class Container implements RunningProgram {
       post,
     };
     this.sockets = new Sockets(this.system);
+    this.log = options.logCall && new CallLog(link, options.logCall);
     this.postRun = machine.event(() => this.run());
     this.enter(() => this.boot());
   }
@@ -102,6 +105,7 @@ export class Container implements RunningProgram {
   }
 
   dispose(): void {
+    this.log?.close();
     this.system.link.close();
     this.system.files.releaseAll();
   }
@@ -111,7 +115,8 @@ export class Container implements RunningProgram {
     const { random } = machine;
     link.exchange();
     const rates = [random.pick(switchRates), random.pick(stallRates)];
-    link.add('configure', [random.int(0, 2 ** 31), ipNumber(machine.address), epochMs / 1000, ...rates]);
+    const logs = Number(this.log !== undefined);
+    link.add('configure', [random.int(0, 2 ** 31), ipNumber(machine.address), epochMs / 1000, ...rates, logs]);
     this.start(mainProcess, options.command);
     this.scheduleHealthCheck();
     startWriteBack(this.system);
@@ -217,6 +222,9 @@ export class Container implements RunningProgram {
         return this.sockets.connect(values);
       case 'load':
         return startCommand({ system, process: this.processOf(values[0]) });
+      case 'print':
+        this.log?.take(question);
+        return 0;
       default:
         assert(type === 'flush', `the kernel waits for an answer to ${type}`);
         return 0;

@@ -14,15 +14,18 @@ export class Halt {
   readonly reason: Reason;
   readonly call: number;
   readonly detail: number;
+  /** The source file of a failed assertion, whose line is the detail. Otherwise it is empty. */
+  readonly file: string;
 
-  constructor(reason: Reason, call = -1, detail = 0) {
+  constructor(reason: Reason, call = -1, detail = 0, file = '') {
     this.reason = reason;
     this.call = call;
     this.detail = detail;
+    this.file = file;
   }
 }
 
-export function explainHalt(node: NodeId, { reason, call, detail }: Halt): HarnessError {
+export function explainHalt(node: NodeId, { reason, call, detail, file }: Halt): HarnessError {
   const name = `\`${callNames.get(call)}\``;
   const broken = (message: string, hint: string): HarnessError => new HarnessError({ code: 'broken', message, hint });
   const concurrent = (evidence: string): HarnessError =>
@@ -40,6 +43,12 @@ export function explainHalt(node: NodeId, { reason, call, detail }: Halt): Harne
         `A thread of ${node} spins without a system call, so simulated time cannot pass (limit: 10 s of CPU time). Its last call was ${name}.`,
       );
     case 'fault':
+      if (file !== '') {
+        return broken(
+          `An assertion of the simulator failed in ${name} of ${node} (${file.replace(/.*\/kernel\//, 'kernel/')}:${detail}).`,
+          `This is a bug in pitchpole, and not in the service. ${useContainers}`,
+        );
+      }
       return broken(
         `The simulator failed in ${name} of ${node} (at ${hex(detail)}), perhaps because of an invalid pointer.`,
         useContainers,

@@ -69,7 +69,7 @@ export class Link {
     for (let offset = 0; ; ) {
       const notice = noticeAt(offset);
       const { type, values, bytes } = notice;
-      if (type === 'halt') throw new Halt(haltReasons[values[0]] ?? 'fault', values[1], values[2]);
+      if (type === 'halt') throw new Halt(haltReasons[values[0]] ?? 'fault', values[1], values[2], `${bytes}`);
       offset += headerSize + roundUp(bytes.length, 8);
       if (offset >= end) return notice;
       this.onNotice(notice);

@@ -33,7 +33,7 @@ export function lacksLinux(what: string): boolean {
   }
 }
 
-/** Starts a case on the machine `n1`, in `/data`. */
+/** Starts a case on the machine `n1`, in `/data`. With `LOG_CALLS=1`, its system calls are printed. */
 export async function startCase(
   words: readonly string[],
   { limits, ...options }: Partial<LinuxOptions> & Pick<HostSettings, 'limits'> = {},
@@ -46,6 +46,7 @@ export async function startCase(
     dataFolder: '/data',
     uid: 0,
     gid: 0,
+    ...(process.env.LOG_CALLS && { logCall: (line: string) => process.stderr.write(`${line}\n`) }),
     ...options,
     mounts: [
       { at: '/', layer: emptyRoot, isReadOnly: false },

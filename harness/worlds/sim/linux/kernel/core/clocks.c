@@ -67,7 +67,7 @@ long time_left(Deadline deadline) {
   return MAX(due_time(deadline) - now, 0);
 }
 
-static long read_clock(clockid_t clock) {
+long read_clock(clockid_t clock) {
   if (is_cpu_clock(clock)) return call_count * CPU_TIME_PER_CALL;
   return is_wall_clock(clock) ? now + wall_offset : now;
 }

@@ -57,6 +57,7 @@ void obey(const Record *command) {
     seed_random(values[0]);
     settings =
         (Settings){.ip = values[1], .epoch = values[2] * SECOND, .switch_rate = values[3], .stall_rate = values[4]};
+    settings.logs_calls = values[5];
     break;
   case COMMAND_START:
     start_process(values[0], values[1]);

@@ -15,11 +15,14 @@
 #define COUNT_OF(array) (sizeof(array) / sizeof *(array))
 #define ROUND_UP(value, unit) (((value) + (unit) - 1) / (unit) * (unit))
 
+// States an invariant of the kernel, which no program can break. A failure ends the run as a bug of the simulator.
+#define ASSERT(condition) (__builtin_expect(!(condition), 0) ? fail_assertion(__FILE__, __LINE__) : (void)0)
+
 // Removes an item from the singly linked list that contains it.
 #define UNLINK(head, item, next)                                                                                       \
   do {                                                                                                                 \
     __typeof__(item) *link = &(head);                                                                                  \
-    while (*link != (item)) link = &(*link)->next;                                                                     \
+    for (; *link != (item); link = &(*link)->next) ASSERT(*link != NULL);                                              \
     *link = (item)->next;                                                                                              \
   } while (0)
 
@@ -97,6 +100,18 @@ void flush_if_large(void);
 long missing(const char *what, long value, int error);
 // Ends the run.
 _Noreturn void halt(HaltReason reason, long detail);
+_Noreturn void fail_assertion(const char *file, int line);
+// Sends one notice and holds back the others, so that the simulation cannot tell that the kernel has paused.
+void send_alone(Notice type, Values values, const void *bytes, size_t size);
+
+// log.c
+
+// The value of each is a system call, its result, a signal, a wait status, or nothing.
+typedef enum { LOG_CALL, LOG_RETURN, LOG_SIGNAL, LOG_EXIT, LOG_SPIN } LogEvent;
+
+#define LOG(event, value) (settings.logs_calls ? send_to_log(event, value) : (void)0)
+
+void send_to_log(LogEvent event, long value);
 
 // commands.c
 
@@ -105,6 +120,7 @@ typedef struct {
   long epoch;
   // Per million system calls.
   uint32_t switch_rate, stall_rate;
+  bool logs_calls;
 } Settings;
 
 extern Settings settings;
@@ -135,6 +151,7 @@ typedef struct {
 // The monotonic clock in nanoseconds, which may be slightly ahead of the simulator's.
 extern long now, simulator_now;
 void set_clocks(long monotonic, long wall);
+long read_clock(clockid_t clock);
 bool is_cpu_clock(clockid_t clock);
 bool is_valid_time(const struct timespec *time);
 long from_timespec(struct timespec time);

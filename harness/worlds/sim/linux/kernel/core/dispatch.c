@@ -35,7 +35,9 @@ void on_system_call(long number) {
   if (number != SYS_sched_yield && number != SYS_clock_gettime) current->yields = 0;
   now += ++current->calls_since_wait > POLLING_CALLS ? POLLING_CALL_TIME : CALL_TIME;
 
+  LOG(LOG_CALL, number);
   long result = perform(number);
+  LOG(LOG_RETURN, result);
   // The result of rt_sigreturn is a restored register, which can have any value.
   bool may_restart = result == -ERESTARTSYS && number != SYS_rt_sigreturn;
   set_result(&current->context, may_restart ? -EINTR : result);

@@ -71,13 +71,33 @@ void flush_if_large(void) {
   ask_simulator();
 }
 
+void send_alone(Notice type, Values values, const void *bytes, size_t size) {
+  size_t held_size = mailbox->notice_size;
+  void *held = memcpy(allocate(held_size), mailbox->notices, held_size);
+  mailbox->notice_size = 0;
+  memcpy(add_notice(type, values, size)->bytes, bytes, size);
+  ask_simulator();
+  memcpy(mailbox->notices, held, held_size);
+  mailbox->notice_size = held_size;
+  deallocate(held, held_size);
+}
+
 long missing(const char *what, long value, int error) {
   Record *notice = add_notice(NOTICE_MISSING, VALUES(current->call, value), strlen(what));
   memcpy(notice->bytes, what, notice->size);
   return -error;
 }
 
-void halt(HaltReason reason, long detail) {
-  NOTIFY(NOTICE_HALT, reason, current == NULL ? -1 : current->call, detail);
+static _Noreturn void halt_with_text(HaltReason reason, long detail, const char *text) {
+  Record *notice = add_notice(NOTICE_HALT, VALUES(reason, current == NULL ? -1 : current->call, detail), strlen(text));
+  memcpy(notice->bytes, text, notice->size);
   for (;;) pass_turn();
+}
+
+void halt(HaltReason reason, long detail) {
+  halt_with_text(reason, detail, "");
+}
+
+void fail_assertion(const char *file, int line) {
+  halt_with_text(HALT_FAULT, line, file);
 }

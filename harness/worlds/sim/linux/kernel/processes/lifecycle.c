@@ -98,6 +98,7 @@ static bool keeps_zombies(const Process *parent) {
 
 void end_process(int status) {
   Process *process = current->process, *parent = process->parent;
+  LOG(LOG_EXIT, status);
   end_other_threads();
   close_all_descriptors();
   disarm_timer(&process->alarm);

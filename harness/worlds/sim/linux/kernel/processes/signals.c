@@ -100,6 +100,7 @@ stack_t describe_signal_stack(void) {
 static void deliver(const siginfo_t *info) {
   int number = info->si_signo;
   SignalAction *action = &current->process->actions[number];
+  LOG(LOG_SIGNAL, number);
   if (action->handler == (unsigned long)SIG_DFL) end_process(number);
   if (!enter_handler(action, info, take_lasting_mask())) end_process(SIGSEGV);
   set_signal_mask(current->mask | action->mask | (action->flags & SA_NODEFER ? 0 : SIGNAL_BIT(number)));

@@ -52,6 +52,7 @@ SpinStep follow_spin(uint64_t state) {
 
 void preempt_spinner(void) {
   if (current->spins == MAX_SPINS) halt(HALT_SPINS, 0);
+  LOG(LOG_SPIN, 0);
   silent_ticks = 0;
   block(NULL, after(FIRST_PAUSE << MIN(current->spins, PAUSE_DOUBLINGS)), UNINTERRUPTIBLE);
   current->spins++;
