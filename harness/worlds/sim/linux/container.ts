@@ -129,7 +129,10 @@ export class Container implements RunningProgram {
     this.processes.set(id, {
       id,
       args,
+      environment: [],
       executable: '',
+      name: '',
+      startedAt: this.machine.clock.monotonic(),
       workingFolder,
       umask: 0o022,
       uid,
@@ -252,7 +255,7 @@ export class Container implements RunningProgram {
         for (const { file } of mappings.within(values[0], values[1], values[2])) file.inode.memory?.allowWrites();
         break;
       case 'forked':
-        this.processes.set(values[1], { ...this.processOf(values[0]), id: values[1] });
+        this.processes.set(values[1], { ...this.processOf(values[0]), id: values[1], startedAt: machine.clock.monotonic() });
         mappings.inherit(values[0], values[1]);
         break;
       case 'exited':
@@ -267,9 +270,7 @@ export class Container implements RunningProgram {
   }
 
   private print(stream: 'stdout' | 'stderr', bytes: Buffer): void {
-    const text = this.decoders[stream].write(bytes);
-    this.system.gaps.printed(text);
-    this.machine.print(stream, text);
+    this.machine.print(stream, this.decoders[stream].write(bytes));
   }
 
   /** @param status as `wait` reports it */

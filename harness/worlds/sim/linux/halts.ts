@@ -34,8 +34,6 @@ export function explainHalt(node: NodeId, { reason, call, detail, file }: Halt):
       `${useContainers} Or let the server use threads.`,
     );
   switch (reason) {
-    case 'shared-socket':
-      return concurrent(`one process called ${name} on the network socket of another`);
     case 'shared-memory':
       return concurrent(`it called ${name}, with which processes share their state`);
     case 'spins':

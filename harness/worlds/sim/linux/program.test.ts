@@ -98,12 +98,6 @@ describe.skipIf(lacksLinux('simulated Linux programs'))('a Linux program', { tim
     expect([bed.exits[0]?.status, ...bed.printed()]).toEqual([127, 'exec absent: no such file or directory']);
   });
 
-  test('has a missing file of /proc noted if it complains about it', async () => {
-    expect([...(await runCase(['read_files', '/proc/uptime', '/proc/net/tcp'])).gaps]).toEqual([
-      'the file `/proc/net/tcp`',
-    ]);
-  });
-
   test('has a missing call noted, unless the user has accepted that', async () => {
     expect([...(await runCase(['watch'])).gaps]).toEqual(['the system call `inotify_init1`']);
     const accepted = await runCase(['watch'], { ignoredGaps: ['inotify_init1'] });
@@ -111,7 +105,6 @@ describe.skipIf(lacksLinux('simulated Linux programs'))('a Linux program', { tim
   });
 
   test.each([
-    ['worker_process', /^n1 needs concurrent processes.*`accept`/],
     ['shared_memory', /^n1 needs concurrent processes.*`shmget`/],
     ['ring', /^n1 called `io_uring_setup`/],
     ['spin', /^A thread of n1 spins/],

@@ -37,7 +37,12 @@ export interface Process {
   /** The soft and hard values that the program has set, by resource. They are not enforced. */
   limits: Readonly<Record<number, Uint8Array>>;
   executable: string;
+  /** Of its main thread, in at most 15 bytes. */
+  name: string;
   args: readonly string[];
+  environment: readonly string[];
+  /** On the monotonic clock. */
+  readonly startedAt: number;
 }
 
 export const randomBytes = (random: Random, size: number): Uint8Array =>

@@ -1,8 +1,9 @@
 /** Finds what a path runs: a program, or the interpreter of a script. */
+import { basename } from 'node:path';
 import { getSystemErrorMap } from 'node:util';
 import { Errno, longAt } from '../abi.ts';
 import { parseElf } from '../elf/elf.ts';
-import { type Binary, loadProgram } from '../elf/load.ts';
+import { type Binary, type Launch, loadProgram } from '../elf/load.ts';
 import type { Inode } from '../files/inode.ts';
 import { existing, lookUp } from '../files/lookup.ts';
 import type { Call, Caller, Handlers, Reply } from './call.ts';
@@ -11,6 +12,7 @@ import { isExecutable } from './status.ts';
 const maxWordSize = 128 * 1024;
 const maxTotalSize = 2 * 2 ** 20;
 const maxFirstLine = 256;
+const maxNameSize = 15;
 const maxNestedScripts = 4;
 
 export const execCalls: Handlers = {
@@ -54,20 +56,28 @@ function execute(
     /^#![ \t]*([^ \t\n]+)[ \t]*([^\n]*?)[ \t]*(?:\n|$)/.exec(Buffer.from(inode.read(0, maxFirstLine)).toString()) ?? [];
   if (interpreter !== undefined) {
     if (depth === maxNestedScripts) throw new Errno('ELOOP');
-    return execute(
+    execute(
       caller,
       interpreter,
       [interpreter, ...(argument ? [argument] : []), path, ...args.slice(1)],
       environment,
       depth + 1,
     );
+  } else {
+    load(caller, inode, { path, args, environment });
   }
+  // A script gives the process its own name, and not that of its interpreter.
+  caller.process.name = Buffer.from(basename(path)).toString('utf8', 0, maxNameSize);
+  return 0;
+}
+
+function load(caller: Caller, inode: Inode, { path, args, environment }: Omit<Launch, 'program' | 'linker'>): void {
   const program = binaryOf(inode);
   const linker = program.linker === undefined ? undefined : binaryOf(executableAt(caller, program.linker));
   loadProgram(caller, { program, linker, path, args, environment });
   caller.process.executable = inode.lastPath;
   caller.process.args = args;
-  return 0;
+  caller.process.environment = environment;
 }
 
 function executableAt(caller: Caller, path: string): Inode {

@@ -1,6 +1,6 @@
 /** What a program can learn about its machine: name, processors, memory, limits and usage. None of it comes from the host. */
 import { Errno, ints, longs, struct } from '../abi.ts';
-import { kernelRelease, memorySize } from '../system.ts';
+import { kernelRelease, memorySize, type Process } from '../system.ts';
 import { machineName, stackSize } from '../x86-64.ts';
 import type { Call, Handlers, Reply } from './call.ts';
 
@@ -42,10 +42,10 @@ export const limitCalls: Handlers = {
     const ticks = Math.floor(uptimeOf(call) * ticksPerSecond);
     return call.long(0) === 0 ? ticks : call.output(0, longs(0, 0, 0, 0), ticks);
   },
-  getrlimit: (call) => call.output(1, limitOf(call, call.int(0))),
+  getrlimit: (call) => call.output(1, limitOf(call.process, call.int(0))),
   setrlimit: (call) => setLimit(call, call.int(0), call.bytes(1, 16)),
   prlimit64(call) {
-    const previous = limitOf(call, call.int(1));
+    const previous = limitOf(call.process, call.int(1));
     if (call.long(2) !== 0) setLimit(call, call.int(1), call.bytes(2, 16));
     return call.long(3) === 0 ? 0 : call.output(3, previous);
   },
@@ -64,7 +64,8 @@ export const limitCalls: Handlers = {
 
 const uptimeOf = ({ system }: Call): number => system.machine.clock.monotonic() / 1e9;
 
-function limitOf({ process }: Call, resource: number): Uint8Array {
+/** The soft and the hard limit, as a `struct rlimit`. */
+export function limitOf(process: Process, resource: number): Uint8Array {
   if (resource < 0 || resource >= Resource.count) throw new Errno('EINVAL');
   return process.limits[resource] ?? defaultLimits[resource] ?? longs(unlimited, unlimited);
 }

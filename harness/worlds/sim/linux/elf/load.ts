@@ -13,7 +13,7 @@ export interface Binary extends Elf {
   readonly inode: Inode;
 }
 
-interface Launch {
+export interface Launch {
   readonly program: Binary;
   readonly linker: Binary | undefined;
   readonly path: string;

@@ -59,7 +59,7 @@ export const commandTypes = [
   'retry',
 ] as const;
 
-export const haltReasons = ['boot-failed', 'spins', 'shared-socket', 'fault', 'exhausted'] as const;
+export const haltReasons = ['boot-failed', 'spins', 'fault', 'exhausted'] as const;
 
 export type CommandType = (typeof commandTypes)[number];
 export type Values = readonly [number, number, number, number, number, number];

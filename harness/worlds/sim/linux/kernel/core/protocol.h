@@ -77,4 +77,4 @@ typedef enum {
   COMMAND_RETRY,  //
 } Command;
 
-typedef enum { HALT_BOOT_FAILED, HALT_SPINS, HALT_SHARED_SOCKET, HALT_FAULT, HALT_EXHAUSTED } HaltReason;
+typedef enum { HALT_BOOT_FAILED, HALT_SPINS, HALT_FAULT, HALT_EXHAUSTED } HaltReason;

@@ -15,6 +15,7 @@ Process *find_process(int id) {
 static Process *create_process(int id, Space *space) {
   Process *process = allocate(sizeof *process);
   process->id = process->group = process->session = id;
+  process->descriptor_limit = MAX_DESCRIPTORS;
   process->space = space;
   space->users++;
   process->next = processes;
@@ -39,6 +40,7 @@ Process *fork_process(bool shares_memory) {
   child->parent = parent;
   child->group = parent->group;
   child->session = parent->session;
+  child->descriptor_limit = parent->descriptor_limit;
   memcpy(child->actions, parent->actions, sizeof child->actions);
   inherit_descriptors(child);
   NOTIFY(NOTICE_FORKED, parent->id, child->id);

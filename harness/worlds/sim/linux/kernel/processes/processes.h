@@ -43,6 +43,7 @@ typedef struct Process {
   Space *space;
   Descriptor *descriptors;
   int descriptor_count;
+  int descriptor_limit; // the soft RLIMIT_NOFILE
   SignalAction actions[SIGNAL_COUNT + 1];
   PendingSignals pending;
   Timer alarm;

@@ -62,14 +62,6 @@ CASE(count_for_ever) {
   for (;;) is_released++;
 }
 
-CASE(worker_process) {
-  struct sockaddr_in address = ipv4("0.0.0.0", 80);
-  int listener = bound_socket(SOCK_STREAM, &address);
-  listen(listener, 1);
-  if (fork() == 0) accept(listener, NULL, NULL);
-  pause();
-}
-
 CASE(shared_memory) {
   shmget(IPC_PRIVATE, 4096, 0600);
 }
