@@ -51,6 +51,8 @@ export const commandTypes = [
   'install',
   'duplicate',
   'descriptors',
+  'threads',
+  'sockets',
   'clear',
   'jump',
   'run',

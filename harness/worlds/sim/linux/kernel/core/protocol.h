@@ -11,7 +11,7 @@ typedef struct {
 // From the kernel to the simulator.
 typedef enum {
   // These are collected, and need no answer.
-  NOTICE_PRINT,         // stream; text
+  NOTICE_PRINT,         // stream; text. Stream 3 has the records of `log.c`, each of which waits for an answer.
   NOTICE_LISTEN,        // socket, IP address, port
   NOTICE_BIND,          // socket, IP address, port
   NOTICE_SEND,          // socket; data
@@ -35,17 +35,17 @@ typedef enum {
   NOTICE_FLUSH,   //
   NOTICE_LOAD,    // process
   NOTICE_CALL,    // system call, process, thread, the handles of three arguments; six arguments
-  NOTICE_READ,    // handle, offset or -1, size, whether to keep the position
+  NOTICE_READ,    // handle, offset or -1, size, whether to keep the position, file flags
   NOTICE_WRITE,   // handle, offset or -1, file flags, thread; data
   NOTICE_CONNECT, // socket, IP address, port
   NOTICE_RESULT,  // the result of the last command; data
-  NOTICE_HALT,    // reason, system call, detail
+  NOTICE_HALT,    // reason, system call, detail; the file of a failed assertion
 } Notice;
 
 // From the simulator to the kernel.
 typedef enum {
   // Events, which any message may contain.
-  COMMAND_CONFIGURE,    // seed, IP address, the wall clock's epoch in seconds, switches and stalls per million calls
+  COMMAND_CONFIGURE,    // seed, IP address, epoch in seconds, switches and stalls per million calls, whether to log
   COMMAND_START,        // process, whether to print its output
   COMMAND_SIGNAL,       // process, signal
   COMMAND_FINISH,       // thread, result
@@ -64,9 +64,11 @@ typedef enum {
   COMMAND_POKE,          // address; data
   COMMAND_MAP,           // address, size, protection, flags, real descriptor, offset; or a real path to read
   COMMAND_CREATE_MEMORY, //
-  COMMAND_INSTALL,       // handle, file flags
-  COMMAND_DUPLICATE,     // descriptor, file flags
-  COMMAND_DESCRIPTORS,   //
+  COMMAND_INSTALL,       // handle, file flags, the inode of a named pipe or 0
+  COMMAND_DUPLICATE,     // descriptor, file flags, process
+  COMMAND_DESCRIPTORS,   // process
+  COMMAND_THREADS,       // process
+  COMMAND_SOCKETS,       //
   COMMAND_CLEAR,         //
   COMMAND_JUMP,          // instruction pointer, stack pointer
 
