@@ -8,7 +8,7 @@ import type { SuiteResult } from '../core/model/finding.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import { nemeses, notebook, scenario, workloads } from '../run/notebook.fixture.ts';
 import { runOnce } from '../run/run.ts';
-import { createRunId, createStore, latestRun, parseHistory, readHistory, readSuite } from './store.ts';
+import { createRunId, createStore, latestRun, listLogs, parseHistory, readHistory, readSuite } from './store.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -222,4 +222,11 @@ describe('the result of a suite', () => {
     expect(latestRun(folder)).toBe(ids[1]);
     expect(latestRun(join(folder, 'nowhere'))).toBeUndefined();
   });
+});
+
+test('the logs of a history do not include those of a history with a longer name', () => {
+  const names = ['fixed.n1', 'fixed.db.main', 'fixed.0x00000002.n1', 'fixed.0x00000002-from-3.n1'];
+  for (const name of names) writeFileSync(join(folder, `${name}.log`), '');
+  expect(listLogs(folder, 'fixed.jsonl', ['n1']).logs).toEqual({ n1: 'fixed.n1.log', 'db.main': 'fixed.db.main.log' });
+  expect(listLogs(folder, 'fixed.0x00000002.jsonl', ['n1']).logs).toEqual({ n1: 'fixed.0x00000002.n1.log' });
 });

@@ -190,6 +190,9 @@ export const historyName = ({ id }: FailurePattern, { name }: Control, what: str
 /** The common prefix of a history's log files: the output of node `n1` is in `<prefix>.n1.log`. */
 export const logsName = (history: string): string => history.replace(/\.jsonl$/, '');
 
+/** The name of one history, such as `fixed`, can be the start of another's, which goes on with its seed. */
+const ofOtherHistory = /^0x[\da-f]{8}[.-]/;
+
 /** Lists the trace and the log files of a history's run, nodes first and then helpers. A process without output has no file. */
 export function listLogs(
   folder: string,
@@ -198,7 +201,10 @@ export function listLogs(
 ): Pick<RunResult, 'logs' | 'traceFile'> {
   const [begin, end] = [`${logsName(history)}.`, '.log'];
   const found = readdirSync(folder).filter((file) => file.startsWith(begin) && file.endsWith(end));
-  const ids = found.map((file) => file.slice(begin.length, -end.length)).sort();
+  const ids = found
+    .map((file) => file.slice(begin.length, -end.length))
+    .filter((id) => !ofOtherHistory.test(id))
+    .sort();
   const all = [...nodes.filter((node) => ids.includes(node)), ...ids.filter((id) => !nodes.includes(id))];
   const kept = all.map((id) => [id, `${begin}${id}${end}`] as const);
   const traceFile = traceName(logsName(history));
