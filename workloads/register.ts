@@ -9,7 +9,7 @@
  *   swapped. A mismatch is a `fail` with the error `precondition`. As in Knossos, it only means that nothing happened.
  */
 
-import type { Generator } from '../harness/core/generators/generator.ts';
+import type { Completed, Generator } from '../harness/core/generators/generator.ts';
 import { stagger } from '../harness/core/generators/generators.ts';
 import type { Skew } from '../harness/core/generators/skew.ts';
 import { defineWorkload } from '../harness/core/model/define.ts';
@@ -18,7 +18,8 @@ import type { Invocation, Json } from '../harness/core/model/types.ts';
 import { type AimedReadOptions, hasAimedReads, usesKey, withAimedReads } from './lib/aimed-reads.ts';
 import { type BoundaryDraw, boundariesOf, boundaryShareOf } from './lib/boundaries.ts';
 import { type ConsistencyOptions, consistencyCheckers, hasCas } from './lib/consistency.ts';
-import { drawKey, finalReadsOfUsedKeys, type KeyPlan, keyed, keyName, keysOf, skewOf } from './lib/keys.ts';
+import { drawKey, finalReadsOfUsedKeys, isHot, type KeyPlan, keyed, keyName, keysOf, skewOf } from './lib/keys.ts';
+import { followWrites, type LastWrite, noWrite } from './lib/last-write.ts';
 import { type DistributionOptions, type FinalReadOptions, numberOption } from './lib/options.ts';
 
 export interface RegisterOptions extends AimedReadOptions, ConsistencyOptions, DistributionOptions, FinalReadOptions {
@@ -81,6 +82,7 @@ interface Mix {
   readonly mayRepeat: boolean;
   /** Operations count toward a key's retirement when they complete, instead of when they are sent. */
   readonly countsCompletions: boolean;
+  readonly checksLosses: boolean;
 }
 
 export interface RegisterDefaults {
@@ -107,9 +109,10 @@ function registerOperations(plan: WorkloadPlan, defaults: RegisterDefaults): Gen
     startsAtZero: boundaryShare > 0,
     mayRepeat: hasCas(plan.options),
     countsCompletions: hasAimedReads(plan.options),
+    checksLosses: plan.checksLosses === true,
   };
   const live = Array.from({ length: keys.live }, (_, index) => freshKey(index));
-  return withAimedReads(plan.options, operations(mix, live, keys.live));
+  return withAimedReads(plan.options, operations(mix, live, keys.live, noWrite));
 }
 
 const freshKey = (index: number): LiveKey => ({
@@ -120,7 +123,7 @@ const freshKey = (index: number): LiveKey => ({
   hasBoundaries: index % 2 === 1,
 });
 
-function operations(mix: Mix, live: readonly LiveKey[], created: number): Generator {
+function operations(mix: Mix, live: readonly LiveKey[], created: number, lastWrite: LastWrite): Generator {
   return {
     next(context) {
       const { random, free } = context;
@@ -150,23 +153,34 @@ function operations(mix: Mix, live: readonly LiveKey[], created: number): Genera
             lastSeen,
             hasBoundaries,
           };
-      const next = operations(mix, live.with(place, after), retire ? created + 1 : created);
+      const next = operations(mix, live.with(place, after), retire ? created + 1 : created, lastWrite);
       // A random free thread: threads are bound to nodes, and every node must get requests.
       return { kind: 'invoke', invocation, thread: random.pick(free), next };
     },
     update(event) {
-      const { invocation, completion } = event;
-      const counts = mix.countsCompletions && usesKey(event);
-      if (completion.type !== 'ok' && !counts) return this;
-      const place = live.findIndex(({ name }) => name === invocation.key);
-      if (place < 0) return this;
-      const key = live[place] as LiveKey;
-      const { name, value, hasBoundaries } = key;
-      const used = counts ? key.used + 1 : key.used;
-      const lastSeen = completion.type === 'ok' ? valueAfter(invocation, completion.output) : key.lastSeen;
-      return operations(mix, live.with(place, { name, used, value, lastSeen, hasBoundaries }), created);
+      const updated = withCompletion(mix, live, event);
+      if (!mix.checksLosses) return updated === live ? this : operations(mix, updated, created, lastWrite);
+      const { action, key } = event.invocation;
+      const { last, retired } = followWrites(lastWrite, event, action === 'read' ? undefined : key);
+      const place = updated.findIndex(({ name }) => name === retired);
+      if (place < 0 || isHot(mix.skew, place) || created >= mix.keys.total)
+        return operations(mix, updated, created, last);
+      return operations(mix, updated.with(place, freshKey(created)), created + 1, last);
     },
   };
+}
+
+function withCompletion(mix: Mix, live: readonly LiveKey[], event: Completed): readonly LiveKey[] {
+  const { invocation, completion } = event;
+  const counts = mix.countsCompletions && usesKey(event);
+  if (completion.type !== 'ok' && !counts) return live;
+  const place = live.findIndex(({ name }) => name === invocation.key);
+  if (place < 0) return live;
+  const key = live[place] as LiveKey;
+  const { name, value, hasBoundaries } = key;
+  const used = counts ? key.used + 1 : key.used;
+  const lastSeen = completion.type === 'ok' ? valueAfter(invocation, completion.output) : key.lastSeen;
+  return live.with(place, { name, used, value, lastSeen, hasBoundaries });
 }
 
 function newValue({ boundary, startsAtZero, mayRepeat }: Mix, key: LiveKey, fresh: number): Json {

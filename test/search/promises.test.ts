@@ -66,3 +66,11 @@ it('those power cuts tear no write', async () => {
   );
   expect(valid).toBe('valid');
 });
+
+it('one power cut in a short test shows that a store never syncs, whatever the seed', async () => {
+  const scenario = { recoverWithin: '2s', rate: 30, workloadOptions: { readShare: 0.1 } };
+  const neverSyncs = { on: 'start', does: 'never syncs', repeats: true };
+  const service = storeWith([neverSyncs], { survives: 'power-loss', faults: ['power'], scenario });
+  for (const seed of [1, 2, 3, 4])
+    expect((await runOf(service, 'power', short, seed)).anomalies).toContain('lost-write');
+});

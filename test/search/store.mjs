@@ -11,6 +11,7 @@ const flaws = JSON.parse(process.env.FLAWS ?? '[]').filter(({ node }) => node ==
 const file = '/data/records';
 let downUntil = 0;
 let syncsLate = false;
+let syncs = true;
 let listens = true;
 /** Set if each write must reach n2 quickly. After one that has not, the node is down for this many milliseconds. */
 let downAfterDelayMs;
@@ -45,6 +46,9 @@ const actions = {
   'loses all': () => writeDurably(file, ''),
   'syncs late': () => {
     syncsLate = true;
+  },
+  'never syncs': () => {
+    syncs = false;
   },
   'needs a quick peer': ({ ms = 0 }) => {
     downAfterDelayMs = ms;
@@ -99,7 +103,7 @@ async function reachPeer() {
 async function write(key, value) {
   // A record fills more than one sector, so that a power cut can tear it.
   fs.appendFileSync(file, `${JSON.stringify([key, value]).padEnd(700)}\n`);
-  const sync = records.sync();
+  const sync = syncs && records.sync();
   if (!syncsLate) await sync;
   values.set(key, value);
 }

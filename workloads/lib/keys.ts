@@ -15,12 +15,14 @@ export interface KeyPlan {
   readonly total: number;
 }
 
+/** A load that waits for recovery after each fault lasts much longer than planned. Spare keys cost nothing: they are not read. */
+export const longestStretch = 30;
+
 /** Keys are checked one at a time, at a cost that grows faster than their history. Retiring them keeps the check cheap. */
 export function keysOf(plan: WorkloadPlan, defaults: { live: number; operationsPerKey: number }): KeyPlan {
   const live = numberOption(plan.options, 'keys', defaults.live, 1);
   const operationsPerKey = numberOption(plan.options, 'operationsPerKey', defaults.operationsPerKey, 1);
-  // A load that waits for recovery after each fault lasts much longer than planned. Spare keys cost nothing: they are not read.
-  const stretch = plan.soFar?.().header.load?.recoverWithin === undefined ? 1 : 30;
+  const stretch = plan.soFar?.().header.load?.recoverWithin === undefined ? 1 : longestStretch;
   const expected = (stretch * plan.rate * plan.duration) / 1e9;
   return { live, operationsPerKey, total: live + Math.floor(expected / operationsPerKey) };
 }
@@ -40,8 +42,10 @@ export function skewOf(options: JsonObject): Skew {
 export function drawKey(skew: Skew, context: GeneratorContext, count: number): { place: number; hot: boolean } {
   const current = context.skew ?? skew;
   const place = drawRank(current, count, context.random);
-  return { place, hot: place === 0 && current.kind !== 'uniform' };
+  return { place, hot: isHot(current, place) };
 }
+
+export const isHot = ({ kind }: Skew, place: number): boolean => place === 0 && kind !== 'uniform';
 
 const keyField = ({ key }: Invocation): readonly string[] => (key === undefined ? [] : [key]);
 
@@ -67,7 +71,9 @@ export const finalReads = (
 
 /**
  * Final reads of the keys that the load used. In the simulator all planned keys are read: that takes no real time, and
- * stored seeds replay only if their operations stay the same.
+ * stored seeds replay only if their operations stay the same. No older run checks for losses.
  */
 export const finalReadsOfUsedKeys = (plan: WorkloadPlan, keys: KeyPlan, keysIn = keyField): Generator =>
-  isSimulated(plan) ? finalReads(plan, keys) : readKeys(plan, () => usedKeys(plan, keys, keysIn));
+  isSimulated(plan) && plan.checksLosses !== true
+    ? finalReads(plan, keys)
+    : readKeys(plan, () => usedKeys(plan, keys, keysIn));

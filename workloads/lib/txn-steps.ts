@@ -4,7 +4,8 @@ import { stagger, transform } from '../../harness/core/generators/generators.ts'
 import type { Skew } from '../../harness/core/generators/skew.ts';
 import type { Workload, WorkloadPlan } from '../../harness/core/model/target.ts';
 import type { Invocation, Json, JsonObject } from '../../harness/core/model/types.ts';
-import { drawKey, finalReadsOfUsedKeys, type KeyPlan, keyName, skewOf } from './keys.ts';
+import { drawKey, finalReadsOfUsedKeys, isHot, type KeyPlan, keyName, longestStretch, skewOf } from './keys.ts';
+import { followWrites, type LastWrite, noWrite } from './last-write.ts';
 import { type DistributionOptions, type FinalReadOptions, numberOption, stringOption } from './options.ts';
 import { type ReadOnlyClientOptions, withReadOnlyClients } from './read-only-clients.ts';
 
@@ -39,7 +40,7 @@ function readInstead(invocation: Invocation): Invocation | undefined {
 /** The load, keys and final reads of a workload whose only action is `txn`. */
 export const transactionsOf = (verb: Verb): Required<Pick<Workload, 'generator' | 'keys' | 'final'>> => ({
   generator(plan) {
-    const load = transactions(verb, shapeOf(plan.options), keysFor(plan));
+    const load = transactions(verb, plan);
     return stagger(plan.rate, withReadOnlyClients(plan.options, readInstead, load));
   },
   keys: { count: (plan) => keysFor(plan).live, of: keysOfTransaction },
@@ -72,12 +73,13 @@ function shapeOf(options: JsonObject): Shape {
 }
 
 /** Only writes count toward `operationsPerKey`, because reads do not lengthen a list. */
-function keysFor({ options, rate, duration }: WorkloadPlan): KeyPlan {
+function keysFor({ options, rate, duration, checksLosses }: WorkloadPlan): KeyPlan {
   const { minLength, maxLength, readShare } = shapeOf(options);
   const live = numberOption(options, 'keys', 3, 1);
   const operationsPerKey = numberOption(options, 'writesPerKey', 32, 1);
   const appends = ((rate * duration) / 1e9) * ((minLength + maxLength) / 2) * Math.max(0, 1 - readShare);
-  return { live, operationsPerKey, total: live + Math.floor(appends / operationsPerKey) };
+  const stretch = checksLosses ? longestStretch : 1;
+  return { live, operationsPerKey, total: live + Math.floor((stretch * appends) / operationsPerKey) };
 }
 
 interface LiveKey {
@@ -87,18 +89,22 @@ interface LiveKey {
 }
 
 /** An endless, unpaced stream of transactions. */
-function transactions(verb: Verb, shape: Shape, keys: KeyPlan): Generator {
+function transactions(verb: Verb, plan: WorkloadPlan): Generator {
+  const keys = keysFor(plan);
+  const coversLosses = verb === 'w' && plan.checksLosses === true;
   const live = Array.from({ length: keys.live }, (_, index): LiveKey => ({ name: keyName(index), value: 0 }));
-  return following({ verb, shape, keys }, live, keys.live);
+  return following({ verb, shape: shapeOf(plan.options), keys, coversLosses }, live, keys.live, noWrite);
 }
 
 interface Plan {
   readonly verb: Verb;
   readonly shape: Shape;
   readonly keys: KeyPlan;
+  /** Whether a write could cover up the loss of an earlier one, which a checker looks for. */
+  readonly coversLosses: boolean;
 }
 
-function following(plan: Plan, before: readonly LiveKey[], createdBefore: number): Generator {
+function following(plan: Plan, before: readonly LiveKey[], createdBefore: number, lastWrite: LastWrite): Generator {
   const { verb, shape, keys } = plan;
   return {
     next(context) {
@@ -120,8 +126,17 @@ function following(plan: Plan, before: readonly LiveKey[], createdBefore: number
         invocation: { action: 'txn', input: steps },
         // A random free thread: threads are bound to nodes, and every node must get requests.
         thread: random.pick(free),
-        next: following(plan, live, created),
+        next: following(plan, live, created, lastWrite),
       };
+    },
+    update(event) {
+      if (!plan.coversLosses) return this;
+      const written = (event.invocation.input as Steps).findLast(([stepVerb]) => stepVerb !== 'r')?.[1];
+      const { last, retired } = followWrites(lastWrite, event, written);
+      const place = before.findIndex(({ name }) => name === retired);
+      if (place < 0 || isHot(shape.skew, place) || createdBefore >= keys.total)
+        return following(plan, before, createdBefore, last);
+      return following(plan, before.with(place, { name: keyName(createdBefore), value: 0 }), createdBefore + 1, last);
     },
   };
 }

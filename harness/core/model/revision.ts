@@ -57,11 +57,13 @@ const firstRevisionWith = {
   closesRejectedSessions: 5,
   /** The search times no outage on slow links, resets connections and spares `*.pid` files less often, and waits longer for a workload. */
   narrowExemptions: 5,
-  /** Each test of a service with `survives` reads the missing writes again, also those of registers. */
+  /** Each test of a service with `survives` reads the missing writes again, also those of registers, whose last write it keeps. */
   keptWrites: 5,
   /** The search cuts the power at crash sites without `repairsTornWrites` too. */
   powerAtSites: 5,
 };
 
-export const runsWith = (change: keyof typeof firstRevisionWith, { revision = 0 }: HistoryHeader): boolean =>
-  revision >= firstRevisionWith[change];
+export const runsWith = (
+  change: keyof typeof firstRevisionWith,
+  { revision = 0 }: Pick<HistoryHeader, 'revision'>,
+): boolean => revision >= firstRevisionWith[change];

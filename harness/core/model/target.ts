@@ -383,6 +383,8 @@ export interface WorkloadPlan {
   readonly options: JsonObject;
   /** The run has checkers that may rely on unique, positive values, so a workload should not repeat values unless asked to. */
   readonly needsUniqueValues?: boolean;
+  /** A checker looks for lost writes in the final reads, so a workload should not overwrite all that a crash may have lost. */
+  readonly checksLosses?: boolean;
   /** Returns the history so far, for final reads that continue until they have seen every write. */
   readonly soFar?: () => History;
 }

@@ -65,6 +65,8 @@ export interface WorldOptions extends TrialProbes {
   readonly stalls?: boolean;
   /** As on one real host, the clocks of simulated programs do not drift, and may tick between two readings. Default: false. */
   readonly hasHostClocks?: boolean;
+  /** The first power cut of simulated programs then loses all unsynced data, since a short test may have no other. Default: false. */
+  readonly checksLosses?: boolean;
   /** Simulator only. */
   readonly rules?: Rules;
   /** Path prefix for node output: `n1` logs to `<logs>.n1.log`. Containers only. */

@@ -6,6 +6,7 @@ import type { Generator } from '../../core/generators/generator.ts';
 import { withDistinctTimes } from '../../core/history/distinct-times.ts';
 import type { Recorder } from '../../core/history/history.ts';
 import { createRecorder } from '../../core/history/history.ts';
+import { currentRevision, runsWith } from '../../core/model/revision.ts';
 import { hookFault } from '../../core/model/steps.ts';
 import type { Target, Workload, WorkloadPlan } from '../../core/model/target.ts';
 import { isSystem } from '../../core/model/target-kinds.ts';
@@ -74,6 +75,7 @@ export async function prepare(config: RunConfig, secrets: Secrets | undefined): 
     roles,
     options: scenario.workloadOptions ?? {},
     needsUniqueValues: !(config.boundaries ?? allowsBoundaries(config)),
+    checksLosses: checksLosses(config),
   };
   const clientNodes = plan.nodes.filter((node) => target.clientRole === undefined || roles[node] === target.clientRole);
   if (script === undefined) refuseMissingActions(target.name, client, workload, plan);
@@ -109,6 +111,12 @@ export async function prepare(config: RunConfig, secrets: Secrets | undefined): 
     violation,
   };
 }
+
+/** The search reads the nodes after each round, so only a test under load depends on its final reads. */
+const checksLosses = ({ scenario, revision = currentRevision }: RunConfig): boolean =>
+  scenario.steps === undefined &&
+  runsWith('keptWrites', { revision }) &&
+  scenario.checkers.some(({ readAgain }) => readAgain !== undefined);
 
 function refuseUnknownNemeses({ target, scenario, schedule, registries }: RunConfig): void {
   const names = schedule?.map(({ nemesis }) => nemesis) ?? scenario.faults.flatMap(nemesesOf);

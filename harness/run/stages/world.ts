@@ -9,7 +9,7 @@ import type { RunConfig, WorldFactory } from '../run-config.ts';
 import { skipsIdleTime } from '../steps/idle-time.ts';
 import type { PreparedRun } from './prepare.ts';
 
-export async function startWorld({ config, secrets, roles, header, recorder }: PreparedRun): Promise<World> {
+export async function startWorld({ config, secrets, roles, plan, header, recorder }: PreparedRun): Promise<World> {
   const { target, scenario, settings, seed } = config;
   const createWorld = config.createWorld ?? (await worldFactoryOf(config));
   return createWorld({
@@ -23,7 +23,7 @@ export async function startWorld({ config, secrets, roles, header, recorder }: P
     hasHostClocks: skipsIdleTime(scenario, header),
     ...defined({ fork: config.fork, signal: config.signal, logs: config.logs, stalls: header.stalls }),
     ...defined({ rules: scenario.rules, secrets, laterNemeses: scenario.steps?.nemeses }),
-    ...defined({ watchEvents: config.watchEvents, holdLogs: config.holdLogs }),
+    ...defined({ watchEvents: config.watchEvents, holdLogs: config.holdLogs, checksLosses: plan.checksLosses }),
     // It injects no nemesis, but its stubs must record their requests as under steps.
     ...(config.test?.explore?.tracesStore && { tracesStore: true, laterNemeses: [] }),
   });

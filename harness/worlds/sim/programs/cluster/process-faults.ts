@@ -26,6 +26,8 @@ interface Parts extends Pick<Cluster, 'inspect'> {
   readonly injector: Injector<ProgramHost>;
   readonly clients: Clients;
   readonly header: HistoryHeader;
+  /** See `WorldOptions`. */
+  readonly checksLosses: boolean;
   serviceOf(id: NodeId): Service;
 }
 
@@ -71,6 +73,13 @@ export function programFaults(parts: Parts): FaultTable & Pick<Cluster, 'restart
       return { ...active, evidence: combineEvidence([active.evidence, ...skipped]) };
     };
 
+  let mayTear = !parts.checksLosses;
+  const cutPower: typeof power = (fault) => {
+    const cut = mayTear ? fault : { ...fault, tears: false as const };
+    mayTear = true;
+    return power(cut);
+  };
+
   const wipe = (host: ProgramHost): Evidence => {
     host.holdDown('killed');
     host.disk.wipe();
@@ -85,7 +94,7 @@ export function programFaults(parts: Parts): FaultTable & Pick<Cluster, 'restart
     kill: awaitingRecovery(kill),
     stop: awaitingRecovery(({ nodes }) => stop(nodes, parts)),
     wipe: awaitingRecovery(({ nodes }) => injector.activateEach('wipe', nodes, wipe, release)),
-    power: onSimulatedDisks(awaitingRecovery(power)),
+    power: onSimulatedDisks(awaitingRecovery(cutPower)),
     'disk-rot': onSimulatedDisks(awaitingRecovery(rot)),
     async restart(nodes) {
       const dead = nodes.filter((id) => !parts.serviceOf(id).alive() && !injector.hostOf(id).heldDown());

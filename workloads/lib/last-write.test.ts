@@ -1,0 +1,33 @@
+import { describe, expect, test } from 'vitest';
+import { writesOf } from '../contracts/parts/workload/accesses.ts';
+import { register } from '../register.ts';
+import { txnRwRegister } from '../txn-rw-register.ts';
+import { drive, planOf } from './drive.fixture.ts';
+
+const served = { type: 'ok', output: null };
+const refused = { type: 'fail', error: 'ECONNREFUSED' };
+
+describe.each([register, txnRwRegister])('$name', (workload) => {
+  const writtenKeys = (checksLosses, isDown, seed = 1) =>
+    drive(workload.generator(planOf({ aimedReads: true }, { checksLosses, duration: 60e9 })), {
+      seed,
+      count: 100,
+      answer: (_, index) => (isDown(index) ? refused : served),
+    }).map(({ invocation }) => writesOf(invocation).map(({ key }) => key));
+
+  const isOverwritten = (checksLosses, seed) => {
+    const keys = writtenKeys(checksLosses, (index) => index >= 20 && index < 25, seed);
+    return keys.slice(25).flat().includes(keys.slice(0, 20).flat().at(-1));
+  };
+  const seeds = [1, 2, 3, 4, 5, 6, 7, 8];
+
+  test('keeps the last write before an outage, if a checker looks for losses', () => {
+    expect(seeds.filter((seed) => isOverwritten(true, seed))).toEqual([]);
+    expect(seeds.filter((seed) => isOverwritten(false, seed))).toEqual(seeds);
+  });
+
+  test('still writes keys repeatedly while one node of several is down', () => {
+    const keys = writtenKeys(true, (index) => index % 3 === 2).flat();
+    expect(new Set(keys).size).toBeLessThan(keys.length / 4);
+  });
+});
