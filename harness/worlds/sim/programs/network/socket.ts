@@ -25,6 +25,8 @@ export class Socket implements Stream, Handle {
   heardAt = 0;
   /** Receives the segments of the handshake. */
   onHandshake: (kind: SegmentKind) => void = () => {};
+  /** Whether a SYN is to get no answer now, so that the peer sends it again. */
+  dropsSyn: (() => boolean) | undefined;
   /** Called when this end will send no more data. */
   onFinished: ((how: 'ended' | 'gone') => void) | undefined;
   /** Undefined before the program has accepted the connection, and after it has closed it. */
@@ -176,6 +178,7 @@ export class Socket implements Stream, Handle {
   private accepts(kind: SegmentKind): boolean {
     const { resetters } = this.host.kernel.internet;
     if (this.isGone) this.sendReset();
+    else if (kind === 'syn' && this.dropsSyn?.()) return false;
     else if (kind === 'data' && resetters.size > 0) {
       if ([...resetters].some((resets) => resets(this.peer.host, this.host))) this.abort();
     }

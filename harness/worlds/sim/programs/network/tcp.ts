@@ -4,15 +4,35 @@ import type { ProgramProcess } from '../process.ts';
 import { isLoopback, loopback } from './internet.ts';
 import { Socket } from './socket.ts';
 
-/** Takes over a connection whose handshake is complete. */
-export type Acceptor = (socket: Socket) => void;
+/** A listening port. */
+export interface Acceptor {
+  /** Whether its backlog has room for another connection. */
+  hasRoom(): boolean;
+  /** Takes over a connection whose handshake is complete. */
+  take(socket: Socket): void;
+}
 
-export function listen(process: ProgramProcess, at: Endpoint, accept: (stream: Stream) => StreamEvents): Listener {
+export function listen(
+  process: ProgramProcess,
+  at: Endpoint,
+  accept: (stream: Stream) => StreamEvents,
+  room = (): number => Number.POSITIVE_INFINITY,
+): Listener {
   if (!process.isAlive) return { port: at.port, close() {} };
   const { host, handles } = process;
-  const { port, release } = host.tcpPorts.bind(at, (socket) => {
-    socket.adopt(process);
-    process.post(() => (handles.has(listener) ? socket.open(accept(socket)) : socket.reset()));
+  // These pile up while the process is paused.
+  let unannounced = 0;
+  const { port, release } = host.tcpPorts.bind(at, {
+    hasRoom: () => unannounced < room(),
+    take(socket) {
+      socket.adopt(process);
+      unannounced++;
+      process.post(() => {
+        unannounced--;
+        if (handles.has(listener)) socket.open(accept(socket));
+        else socket.reset();
+      });
+    },
   });
   const listener: Listener = {
     port,
@@ -25,10 +45,15 @@ export function listen(process: ProgramProcess, at: Endpoint, accept: (stream: S
   return listener;
 }
 
-export function connect(process: ProgramProcess, to: Endpoint, events: Parameters<Machine['connect']>[1]): Stream {
+export function connect(
+  process: ProgramProcess,
+  to: Endpoint,
+  events: Parameters<Machine['connect']>[1],
+  port = process.host.tcpPorts.ephemeral(),
+): Stream {
   const { host } = process;
   const peerHost = host.kernel.internet.route(host, to.address);
-  const local = { address: isLoopback(to.address) ? loopback : host.address, port: host.tcpPorts.ephemeral() };
+  const local = { address: isLoopback(to.address) ? loopback : host.address, port };
   const client = new Socket(host, peerHost ?? host, local, to);
   if (!process.isAlive) {
     client.vanish();
@@ -46,11 +71,13 @@ export function connect(process: ProgramProcess, to: Endpoint, events: Parameter
   const server = new Socket(peerHost, host, to, local);
   client.peer = server;
   server.peer = client;
+  // Linux also holds back a handshake that is under way when the backlog fills up. Here, it is completed.
+  server.dropsSyn = () => peerHost.tcpPorts.find(to)?.hasRoom() === false;
   server.onHandshake = (kind) => {
     const acceptor = peerHost.tcpPorts.find(to);
     if (acceptor === undefined) server.reset();
     else if (kind === 'syn') server.sender.signal('syn-ack');
-    else acceptor(server);
+    else acceptor.take(server);
   };
   client.onHandshake = () => {
     client.sender.completeHandshake();
