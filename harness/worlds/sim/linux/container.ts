@@ -137,8 +137,15 @@ export class Container implements RunningProgram {
       umask: 0o022,
       uid,
       gid,
+      realUid: uid,
+      realGid: gid,
+      savedUid: uid,
+      savedGid: gid,
       groups: [gid],
+      keepsCapabilities: false,
       limits: {},
+      settings: {},
+      stackSize: 0,
     });
     post('start', [id, Number(id === mainProcess)]);
   }
@@ -184,7 +191,7 @@ export class Container implements RunningProgram {
     const { sizes, hasOutgrownContainer } = machine.limits;
     const nextLimit = hasOutgrownContainer ? sizes.memory : Math.min(sizes.memory, sizes.containerMemory);
     const mapped = files.inodes().reduce((sum, { memory }) => sum + (memory?.footprint() ?? 0), 0);
-    machine.limits.measured(residentMemory(link.pids(), nextLimit), mapped);
+    machine.limits.measured(residentMemory(link, nextLimit), mapped);
   }
 
   private sleepUntil(deadline: number): void {
@@ -255,7 +262,11 @@ export class Container implements RunningProgram {
         for (const { file } of mappings.within(values[0], values[1], values[2])) file.inode.memory?.allowWrites();
         break;
       case 'forked':
-        this.processes.set(values[1], { ...this.processOf(values[0]), id: values[1], startedAt: machine.clock.monotonic() });
+        this.processes.set(values[1], {
+          ...this.processOf(values[0]),
+          id: values[1],
+          startedAt: machine.clock.monotonic(),
+        });
         mappings.inherit(values[0], values[1]);
         break;
       case 'exited':

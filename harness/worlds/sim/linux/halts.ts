@@ -1,14 +1,14 @@
 /** The reasons for which a Linux program ends a run. None of them is a verdict on the program. */
 import { getSystemErrorName } from 'node:util';
 import type { NodeId } from '#harness/core/model/types';
-import { HarnessError, SimulationGap, SimulationRefusal } from '#harness/core/util/errors';
+import { HarnessError, SimulationGap } from '#harness/core/util/errors';
 import { hex } from './abi.ts';
 import type { haltReasons } from './link/protocol.ts';
 import { callNames } from './x86-64.ts';
 
 export const useContainers = 'Run the test on containers, with `-w docker`.';
 
-type Reason = (typeof haltReasons)[number] | 'killed' | 'shared-memory';
+type Reason = (typeof haltReasons)[number] | 'killed';
 
 export class Halt {
   readonly reason: Reason;
@@ -28,29 +28,18 @@ export class Halt {
 export function explainHalt(node: NodeId, { reason, call, detail, file }: Halt): HarnessError {
   const name = `\`${callNames.get(call)}\``;
   const broken = (message: string, hint: string): HarnessError => new HarnessError({ code: 'broken', message, hint });
-  const concurrent = (evidence: string): HarnessError =>
-    new SimulationRefusal(
-      `${node} needs concurrent processes, which cannot be simulated: ${evidence}.`,
-      `${useContainers} Or let the server use threads.`,
-    );
   switch (reason) {
-    case 'shared-memory':
-      return concurrent(`it called ${name}, with which processes share their state`);
     case 'spins':
       return new SimulationGap(
         `A thread of ${node} spins without a system call, so simulated time cannot pass (limit: 10 s of CPU time). Its last call was ${name}.`,
       );
-    case 'fault':
-      if (file !== '') {
-        return broken(
-          `An assertion of the simulator failed in ${name} of ${node} (${file.replace(/.*\/kernel\//, 'kernel/')}:${detail}).`,
-          `This is a bug in pitchpole, and not in the service. ${useContainers}`,
-        );
-      }
+    case 'fault': {
+      const place = file === '' ? hex(detail) : `the assertion in ${file.replace(/.*\/kernel\//, 'kernel/')}:${detail}`;
       return broken(
-        `The simulator failed in ${name} of ${node} (at ${hex(detail)}), perhaps because of an invalid pointer.`,
-        useContainers,
+        `The simulator's kernel failed in ${name} of ${node}, at ${place}.`,
+        `This is a bug in pitchpole, and not in the service. ${useContainers}`,
       );
+    }
     case 'killed':
       return broken(
         `The real process of ${node} was killed from outside the simulation.`,

@@ -1,6 +1,6 @@
 /** Finds out whether this machine can run Linux programs in the simulator, by starting a kernel. */
 import { SimulationRefusal } from '#harness/core/util/errors';
-import { Halt, useContainers } from './halts.ts';
+import { explainHalt, Halt, useContainers } from './halts.ts';
 import { type KernelTools, loadTools } from './link/addon.ts';
 import { Link } from './link/link.ts';
 
@@ -31,6 +31,7 @@ function probe(tools: KernelTools): LinuxHost {
     };
   } catch (error) {
     if (!(error instanceof Halt)) throw error;
+    if (error.file !== '') throw explainHalt('a node', error);
     throw new SimulationRefusal(
       'This machine cannot run Linux programs in the simulator, which needs Linux 5.9 or later with seccomp, on a real x86-64 processor.',
       useContainers,

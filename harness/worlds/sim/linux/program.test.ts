@@ -85,6 +85,15 @@ describe.skipIf(lacksLinux('simulated Linux programs'))('a Linux program', { tim
     expect(bed.sparedReads).toEqual(spared);
   });
 
+  test('finds System V objects by their key, but not after a restart', async () => {
+    const bed = await runCase(['ipc_keys']);
+    bed.restart('n1');
+    await bed.runUntil(() => bed.exits.length === 2);
+    const missing = 'No such file or directory';
+    const results = [missing, missing, '7', 'Invalid argument', 'File exists'];
+    expect(bed.printed().map((line) => line.replace(/.*[:=] /, ''))).toEqual([...results, ...results]);
+  });
+
   test('ends at a signal', async () => {
     const bed = await startCase(['store']);
     await bed.run(100);
@@ -105,7 +114,6 @@ describe.skipIf(lacksLinux('simulated Linux programs'))('a Linux program', { tim
   });
 
   test.each([
-    ['shared_memory', /^n1 needs concurrent processes.*`shmget`/],
     ['ring', /^n1 called `io_uring_setup`/],
     ['spin', /^A thread of n1 spins/],
   ])('ends the run with a reason: %s', async (name, message) => {

@@ -1,36 +1,31 @@
 /**
- * Measures the memory that a container's cgroup could not reclaim: the anonymous pages that its real processes have touched.
- * Reserved addresses and the pages of files do not count. The program cannot notice the measurement.
+ * Measures the memory that a container's cgroup could not reclaim: the anonymous pages that its real processes have touched,
+ * and its shared memory. Reserved addresses and the pages of files do not count. The program cannot notice the measurement.
  */
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
+import type { Link } from './link/link.ts';
+
+/** `SHARED_MEMORY_DESCRIPTOR` in `mailbox.h`. */
+const sharedMemory = 1;
 
 /**
  * In bytes.
  *
  * @param exactFrom a result up to this size may be too high, because that is much quicker to find
  */
-export function residentMemory(pids: readonly number[], exactFrom: number): number {
-  const total = (sizeOf: (pid: number) => number): number => pids.reduce((sum, pid) => sum + sizeOf(pid), 0);
+export function residentMemory(link: Link, exactFrom: number): number {
+  const shared = 512 * (statSync(link.pathOf(sharedMemory), { throwIfNoEntry: false })?.blocks ?? 0);
+  const total = (sizeOf: (pid: number) => number): number =>
+    link.pids().reduce((sum, pid) => sum + sizeOf(pid), shared);
   const atMost = total(upperBoundOf);
   return atMost <= exactFrom ? atMost : total(shareOf);
 }
 
-/** It includes mapped files of the simulated disk, and all pages that the process shares with its parent. */
-function upperBoundOf(pid: number): number {
-  const status = readProc(pid, 'status');
-  return bytesIn(status, /^RssAnon:\s*(\d+)/m) + bytesIn(status, /^RssShmem:\s*(\d+)/m);
-}
+/** It includes all pages that the process shares with its parent. */
+const upperBoundOf = (pid: number): number => bytesIn(readProc(pid, 'status'), /^RssAnon:\s*(\d+)/m);
 
 /** A page that several processes have is divided among them. */
-function shareOf(pid: number): number {
-  let sum = 0;
-  for (const mapping of readProc(pid, 'smaps').split(/^(?=[\da-f]+-)/m)) {
-    const share = bytesIn(mapping, /^Pss:\s*(\d+)/m);
-    const isSharedAnonymous = mapping.includes('/dev/zero (deleted)');
-    sum += isSharedAnonymous ? share : Math.min(share, bytesIn(mapping, /^Anonymous:\s*(\d+)/m));
-  }
-  return sum;
-}
+const shareOf = (pid: number): number => bytesIn(readProc(pid, 'smaps_rollup'), /^Pss_Anon:\s*(\d+)/m);
 
 const bytesIn = (text: string, kilobytes: RegExp): number => 1024 * Number(kilobytes.exec(text)?.[1] ?? 0);
 

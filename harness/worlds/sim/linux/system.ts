@@ -31,11 +31,22 @@ export interface Process {
   readonly id: number;
   workingFolder: Inode;
   umask: number;
+  /** The effective IDs. */
   uid: number;
   gid: number;
+  realUid: number;
+  realGid: number;
+  savedUid: number;
+  savedGid: number;
   groups: readonly number[];
-  /** The soft and hard values that the program has set, by resource. They are not enforced. */
+  /** Whether it may change its IDs although it is no longer root. */
+  keepsCapabilities: boolean;
+  /** The soft and hard values that the program has set, by resource. */
   limits: Readonly<Record<number, Uint8Array>>;
+  /** What it has set without any effect, such as its priority, by name. */
+  settings: Readonly<Record<string, number>>;
+  /** Of its first thread, in bytes. */
+  stackSize: number;
   executable: string;
   /** Of its main thread, in at most 15 bytes. */
   name: string;

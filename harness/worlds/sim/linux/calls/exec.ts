@@ -7,6 +7,7 @@ import { type Binary, type Launch, loadProgram } from '../elf/load.ts';
 import type { Inode } from '../files/inode.ts';
 import { existing, lookUp } from '../files/lookup.ts';
 import type { Call, Caller, Handlers, Reply } from './call.ts';
+import { resetIdentity } from './identity.ts';
 import { isExecutable } from './status.ts';
 
 const maxWordSize = 128 * 1024;
@@ -75,6 +76,7 @@ function load(caller: Caller, inode: Inode, { path, args, environment }: Omit<La
   const program = binaryOf(inode);
   const linker = program.linker === undefined ? undefined : binaryOf(executableAt(caller, program.linker));
   loadProgram(caller, { program, linker, path, args, environment });
+  resetIdentity(caller.process);
   caller.process.executable = inode.lastPath;
   caller.process.args = args;
   caller.process.environment = environment;

@@ -1,12 +1,14 @@
-/** What a program can learn about its machine: name, processors, memory, limits and usage. None of it comes from the host. */
-import { Errno, ints, longs, struct } from '../abi.ts';
+/** What a program can learn about its machine: name, memory and limits. None of it comes from the host. */
+import { Errno, longs, Mapping, Protection, roundUp, struct } from '../abi.ts';
 import { kernelRelease, memorySize, type Process } from '../system.ts';
-import { machineName, stackSize } from '../x86-64.ts';
-import type { Call, Handlers, Reply } from './call.ts';
+import { machineName, pageSize, stackSize, stackTop } from '../x86-64.ts';
+import type { Call, Caller, Handlers } from './call.ts';
+import { mapZeros } from './mapping.ts';
 
 const unlimited = -1;
 /** `MAX_DESCRIPTORS` in the kernel. */
 const maxDescriptors = 65_536;
+const maxStackSize = 2 ** 30;
 const Resource = { stack: 3, core: 4, descriptors: 7, count: 16 };
 const defaultLimits: Readonly<Record<number, Uint8Array>> = {
   [Resource.stack]: longs(stackSize, unlimited),
@@ -16,10 +18,6 @@ const defaultLimits: Readonly<Record<number, Uint8Array>> = {
 
 export const ticksPerSecond = 100;
 const nameSize = 65;
-const usageSize = 144;
-/** The call returns 20 minus the nice value. */
-const normalPriority = 20;
-const allBarriers = 0x7f;
 
 const encodeInfo = struct(112, { uptime: [0, 8], memory: [32, 8], free: [40, 8], processes: [80, 2], unit: [104, 4] });
 
@@ -35,31 +33,23 @@ export const limitCalls: Handlers = {
   sysinfo: (call) =>
     call.output(
       0,
-      encodeInfo({ uptime: Math.floor(uptimeOf(call)), memory: memorySize, free: memorySize, processes: 1, unit: 1 }),
+      encodeInfo({
+        uptime: Math.floor(uptimeOf(call)),
+        memory: memorySize,
+        free: memorySize,
+        processes: call.system.processes.size,
+        unit: 1,
+      }),
     ),
-  getrusage: (call) => call.output(1, new Uint8Array(usageSize)),
-  times(call) {
-    const ticks = Math.floor(uptimeOf(call) * ticksPerSecond);
-    return call.long(0) === 0 ? ticks : call.output(0, longs(0, 0, 0, 0), ticks);
-  },
   getrlimit: (call) => call.output(1, limitOf(call.process, call.int(0))),
-  setrlimit: (call) => setLimit(call, call.int(0), call.bytes(1, 16)),
+  // The kernel passes setrlimit on in this form, always with the ID of a process that exists.
   prlimit64(call) {
-    const previous = limitOf(call.process, call.int(1));
-    if (call.long(2) !== 0) setLimit(call, call.int(1), call.bytes(2, 16));
+    const process = call.system.processes.get(call.int(0)) ?? call.process;
+    const previous = limitOf(process, call.int(1));
+    if (call.long(2) !== 0) setLimit(process, call.int(1), call.bytes(2, 16));
+    if (process === call.process && call.int(1) === Resource.stack && call.long(2) !== 0) growStack(call);
     return call.long(3) === 0 ? 0 : call.output(3, previous);
   },
-  sched_getaffinity(call) {
-    if (call.int(1) < 8) throw new Errno('EINVAL');
-    return call.output(2, longs(2 ** call.system.cpus - 1), 8);
-  },
-  sched_getparam: (call) => call.output(1, ints(0)),
-  sched_getscheduler: () => 0,
-  sched_get_priority_min: () => 0,
-  sched_get_priority_max: () => 0,
-  getpriority: () => normalPriority,
-  // One thread runs at a time, so every barrier already holds.
-  membarrier: (call) => (call.int(0) === 0 ? allBarriers : 0),
 };
 
 const uptimeOf = ({ system }: Call): number => system.machine.clock.monotonic() / 1e9;
@@ -70,8 +60,25 @@ export function limitOf(process: Process, resource: number): Uint8Array {
   return process.limits[resource] ?? defaultLimits[resource] ?? longs(unlimited, unlimited);
 }
 
-function setLimit({ process }: Call, resource: number, limit: Buffer): Reply {
-  if (limit.readBigUInt64LE(0) > limit.readBigUInt64LE(8)) throw new Errno('EINVAL');
+/**
+ * Only the limits of descriptors and of the stack have an effect. The others would end a program that takes too much, which the
+ * simulator does by its own limits.
+ */
+function setLimit(process: Process, resource: number, limit: Buffer): void {
+  const hard = limit.readBigUInt64LE(8);
+  if (limit.readBigUInt64LE(0) > hard) throw new Errno('EINVAL');
+  // Not even root may raise a hard limit in a container.
+  if (hard > Buffer.from(limitOf(process, resource)).readBigUInt64LE(8)) throw new Errno('EPERM');
   process.limits = { ...process.limits, [resource]: limit };
-  return 0;
+}
+
+/** Extends the first thread's stack to its soft limit. It never shrinks, and starts with its default size. */
+export function growStack({ system, process }: Caller): void {
+  const limit = Number(Buffer.from(limitOf(process, Resource.stack)).readBigUInt64LE(0));
+  const size = roundUp(Math.min(limit, maxStackSize), pageSize);
+  if (size <= process.stackSize) return;
+  const protection = Protection.read | Protection.write;
+  const flags = Mapping.private | Mapping.fixed;
+  mapZeros(system, { address: stackTop - size, size: size - process.stackSize, protection, flags });
+  process.stackSize = size;
 }

@@ -1,6 +1,5 @@
 /** All system calls that the simulator performs for the kernel. */
 import { Errno, type ErrorName, Missing } from '../abi.ts';
-import { Halt } from '../halts.ts';
 import { callNames } from '../x86-64.ts';
 import { attributeCalls } from './attributes.ts';
 import type { Call, Handlers, Reply } from './call.ts';
@@ -13,6 +12,7 @@ import { mappingCalls } from './mapping.ts';
 import { nameCalls } from './names.ts';
 import { openCalls } from './open.ts';
 import { contentCalls } from './read-write.ts';
+import { schedulingCalls } from './scheduling.ts';
 import { statusCalls } from './status.ts';
 
 const each = (names: string, handler: Handlers[string]): Handlers =>
@@ -34,19 +34,29 @@ const handlers: Handlers = {
   ...execCalls,
   ...identityCalls,
   ...limitCalls,
-  // These only affect speed. Memory is never swapped, and code takes no time.
+  ...schedulingCalls,
+  // Memory is never swapped.
   ...each('mlock mlock2 munlock mlockall munlockall', () => 0),
-  ...each('sched_setaffinity sched_setscheduler sched_setparam setpriority ioprio_set', () => 0),
-  // Every thread of glibc registers its list. It matters only if one dies while it holds a robust mutex.
-  set_robust_list: () => 0,
-  // C libraries and runtimes try these at their start, and then use an older call.
-  ...each('clone3 rseq pidfd_open', failWith('ENOSYS')),
+  // These are newer than the release that `uname` reports, so programs must expect that they fail.
+  ...each(
+    'clone3 pidfd_open pidfd_getfd process_madvise process_mrelease futex_waitv memfd_secret',
+    failWith('ENOSYS'),
+  ),
+  ...each('landlock_create_ruleset set_mempolicy_home_node', failWith('ENOSYS')),
+  // Linux can be built without it. glibc tries it at its start.
+  rseq: failWith('ENOSYS'),
+  // The simulated processor has no protection keys.
+  pkey_alloc: failWith('ENOSPC'),
   // A container may not do these either.
-  ...each('get_mempolicy set_mempolicy mbind perf_event_open bpf mount unshare setns', failWith('EPERM')),
-  ...each('settimeofday clock_settime sethostname', failWith('EPERM')),
-  ...each('shmget semget msgget', ({ number }) => {
-    throw new Halt('shared-memory', number);
-  }),
+  ...each(
+    'get_mempolicy set_mempolicy mbind move_pages migrate_pages perf_event_open bpf userfaultfd',
+    failWith('EPERM'),
+  ),
+  ...each(
+    'mount umount2 pivot_root unshare setns swapon swapoff reboot acct syslog iopl ioperm kcmp',
+    failWith('EPERM'),
+  ),
+  ...each('settimeofday clock_settime sethostname setdomainname add_key request_key keyctl', failWith('EPERM')),
 };
 
 export function performCall(call: Call): Reply {

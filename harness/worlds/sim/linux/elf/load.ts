@@ -1,7 +1,7 @@
 /** Replaces the program of a process: maps the new one and its dynamic linker, and builds its first stack. */
 import { longs, Mapping, Protection, roundUp } from '../abi.ts';
 import type { Caller } from '../calls/call.ts';
-import { ticksPerSecond } from '../calls/limits.ts';
+import { growStack, ticksPerSecond } from '../calls/limits.ts';
 import { mapFile, mapZeros } from '../calls/mapping.ts';
 import type { Inode } from '../files/inode.ts';
 import type { System } from '../system.ts';
@@ -57,6 +57,8 @@ export function loadProgram(caller: Caller, launch: Launch): void {
     protection: Protection.read | Protection.write,
     flags: fixed,
   });
+  caller.process.stackSize = stackSize;
+  growStack(caller);
   system.link.perform('poke', [stackTop - stack.length], stack);
   system.link.perform('jump', [
     linker === undefined ? base + program.entry : linkerBase + linker.entry,
@@ -121,9 +123,9 @@ function stackOf(
     [Auxiliary.pageSize, pageSize],
     [Auxiliary.signalStackSize, pageSize],
     [Auxiliary.ticks, ticksPerSecond],
-    [Auxiliary.uid, process.uid],
+    [Auxiliary.uid, process.realUid],
     [Auxiliary.effectiveUid, process.uid],
-    [Auxiliary.gid, process.gid],
+    [Auxiliary.gid, process.realGid],
     [Auxiliary.effectiveGid, process.gid],
     [Auxiliary.secure, 0],
     [Auxiliary.end, 0],

@@ -4,6 +4,9 @@
 
 // The descriptor under which the kernel inherits the mailbox.
 #define MAILBOX_DESCRIPTOR 0
+// An empty, sparse file for the memory that processes share. See `regions.c` and `resident-memory.ts`.
+#define SHARED_MEMORY_DESCRIPTOR 1
+#define SHARED_MEMORY_SIZE (1L << 62)
 
 #define MAX_FORKS 1024
 

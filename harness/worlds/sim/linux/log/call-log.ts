@@ -1,6 +1,5 @@
 /** The system calls of one container, in the manner of `strace -f -tt`. The times are those of the node's wall clock. */
 import { constants } from 'node:os';
-import { getSystemErrorName } from 'node:util';
 import { hex, longAt } from '../abi.ts';
 import type { Link } from '../link/link.ts';
 import type { Notice } from '../link/protocol.ts';
@@ -12,7 +11,12 @@ const events = ['call', 'return', 'signal', 'exit', 'spin'] as const;
 
 const microsPerDay = 86_400e6;
 const maxErrno = 4095;
-const restart = 512;
+/** Those above 511 are the kernel's own, for an interrupted call that may be repeated. */
+const errorNames = new Map(
+  Object.entries({ ...constants.errno, ERESTARTSYS: 512, ERESTARTNOINTR: 513 })
+    .filter(([name]) => name !== 'EWOULDBLOCK')
+    .map(([name, number]) => [number, name]),
+);
 const returnsAddress = new Set(['mmap', 'mremap', 'brk', 'shmat']);
 const neverReturns = new Set(['exit', 'exit_group']);
 
@@ -95,7 +99,7 @@ export class CallLog {
 
 function describeResult(name: string, result: number): string {
   if (result >= 0 || result < -maxErrno) return returnsAddress.has(name) ? hex(result) : `${result}`;
-  return `-1 ${getSystemErrorName(result === -restart ? -constants.errno.EINTR : result)}`;
+  return `-1 ${errorNames.get(-result) ?? `error ${-result}`}`;
 }
 
 /** The wall clock's epoch is a midnight. */

@@ -13,11 +13,16 @@
 // How often to measure a kernel's memory, and to look whether a silent one still exists.
 static const struct timespec tick = {.tv_nsec = 25000000};
 
+static bool create_shared_memory(void) {
+  int memory = memfd_create("pitchpole-shared", 0);
+  return memory >= 0 && ftruncate(memory, SHARED_MEMORY_SIZE) == 0 && dup2(memory, SHARED_MEMORY_DESCRIPTOR) >= 0;
+}
+
 static _Noreturn void become_kernel(const char *path, int mailbox, pid_t parent) {
   // It ends with this thread, even after kill -9. Its own group keeps Ctrl-C away from it.
   bool is_tied = setpgid(0, 0) == 0 && prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && getppid() == parent;
-  if (is_tied && dup2(mailbox, MAILBOX_DESCRIPTOR) >= 0) {
-    syscall(SYS_close_range, MAILBOX_DESCRIPTOR + 1, ~0U, 0);
+  if (is_tied && dup2(mailbox, MAILBOX_DESCRIPTOR) >= 0 && create_shared_memory()) {
+    syscall(SYS_close_range, SHARED_MEMORY_DESCRIPTOR + 1, ~0U, 0);
     execve(path, (char *[]){(char *)path, NULL}, (char *[]){NULL});
   }
   _exit(127);

@@ -8,7 +8,8 @@
 #define SHORT_SLEEP_SLACK (2 * MILLISECOND)
 // Later times count as this one, in the year 2128, so that sums do not overflow.
 #define MAX_SECONDS 5000000000L
-#define CPU_TIME_PER_CALL 100
+// Linux has no clock with this number.
+#define UNUSED_CLOCK 10
 
 long now, simulator_now;
 static long wall_offset;
@@ -20,11 +21,12 @@ void set_clocks(long monotonic, long wall) {
 }
 
 static bool is_wall_clock(clockid_t clock) {
-  return clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_TAI;
+  return clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_REALTIME_ALARM ||
+         clock == CLOCK_TAI;
 }
 
-bool is_cpu_clock(clockid_t clock) {
-  return clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
+bool is_valid_clock(clockid_t clock) {
+  return is_cpu_clock(clock) ? read_cpu_clock(clock) >= 0 : clock <= CLOCK_TAI && clock != UNUSED_CLOCK;
 }
 
 bool is_valid_time(const struct timespec *time) {
@@ -55,6 +57,10 @@ Deadline after_timespec(const struct timespec *duration) {
   return duration == NULL ? NEVER : after(from_timespec(*duration));
 }
 
+Deadline at_timespec(const struct timespec *time, clockid_t clock) {
+  return time == NULL ? NEVER : (Deadline){from_timespec(*time), clock};
+}
+
 Deadline after_milliseconds(int duration) {
   return duration < 0 ? NEVER : after(duration * MILLISECOND);
 }
@@ -68,18 +74,19 @@ long time_left(Deadline deadline) {
 }
 
 long read_clock(clockid_t clock) {
-  if (is_cpu_clock(clock)) return call_count * CPU_TIME_PER_CALL;
+  if (is_cpu_clock(clock)) return read_cpu_clock(clock);
   return is_wall_clock(clock) ? now + wall_offset : now;
 }
 
 SYSCALL(clock_gettime, clockid_t clock, struct timespec *time) {
-  if (clock > CLOCK_TAI) return -EINVAL;
+  if (!is_valid_clock(clock)) return -EINVAL;
   *time = to_timespec(read_clock(clock));
   return 0;
 }
 
+// The coarse clocks are as fine as the others.
 SYSCALL(clock_getres, clockid_t clock, struct timespec *resolution) {
-  if (clock > CLOCK_TAI) return -EINVAL;
+  if (!is_valid_clock(clock)) return -EINVAL;
   if (resolution != NULL) *resolution = to_timespec(1);
   return 0;
 }
@@ -98,7 +105,9 @@ SYSCALL(time, time_t *copy) {
 
 SYSCALL(clock_nanosleep, clockid_t clock, int flags, const struct timespec *time, struct timespec *rest) {
   if (time == NULL) return -EFAULT;
-  if (clock > CLOCK_TAI || !is_valid_time(time)) return -EINVAL;
+  if (!is_valid_clock(clock) || !is_valid_time(time)) return -EINVAL;
+  if (clock >= CLOCK_THREAD_CPUTIME_ID && clock <= CLOCK_MONOTONIC_COARSE) return -EOPNOTSUPP;
+  if (is_cpu_clock(clock)) return missing("a clock of CPU time, number", clock, EINVAL);
   bool is_absolute = flags & TIMER_ABSTIME;
   long length = from_timespec(*time) + OVERSLEEP;
   Deadline deadline = is_absolute ? (Deadline){length, clock} : after(length);

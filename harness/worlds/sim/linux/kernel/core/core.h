@@ -31,20 +31,33 @@
 typedef struct {
   long number;
   void (*handler)(void);
+  const char *parameters;
 } Syscall;
 
 // Defines a system call of the program. It returns a result, or an error as a negative number.
 #define SYSCALL(name, ...)                                                                                             \
   static long sys_##name(__VA_ARGS__);                                                                                 \
   static const Syscall entry_##name                                                                                    \
-      __attribute__((used, section("syscalls"))) = {SYS_##name, (void (*)(void))sys_##name};                           \
+      __attribute__((used, aligned(8), section("syscalls"))) = {SYS_##name, (void (*)(void))sys_##name, #__VA_ARGS__}; \
   static long sys_##name(__VA_ARGS__)
 
 // Returned by an interrupted call that SA_RESTART repeats. The program sees EINTR otherwise.
 #define ERESTARTSYS 512
+// Returned by one that is always repeated.
+#define ERESTARTNOINTR 513
+
+typedef struct {
+  long values[6];
+} Values;
 
 extern unsigned long call_count;
 void register_syscalls(void);
+// Runs the handler of a system call, wherever it is.
+long perform_call(unsigned long number, Values arguments);
+// Whether a fault of the kernel at this address comes from an invalid pointer in the current call.
+bool is_fault_of_caller(unsigned long address);
+// Ends that call with EFAULT, in place of its handler. So a handler must read a pointer before it changes any state.
+void fail_call(void);
 
 // library.c
 
@@ -75,10 +88,6 @@ void buffer_drop(Buffer *buffer, size_t size);
 void buffer_free(Buffer *buffer);
 
 // link.c
-
-typedef struct {
-  long values[6];
-} Values;
 
 // The most data that one record carries.
 #define MAX_CHUNK ((size_t)1 << 20)
@@ -152,7 +161,7 @@ typedef struct {
 extern long now, simulator_now;
 void set_clocks(long monotonic, long wall);
 long read_clock(clockid_t clock);
-bool is_cpu_clock(clockid_t clock);
+bool is_valid_clock(clockid_t clock);
 bool is_valid_time(const struct timespec *time);
 long from_timespec(struct timespec time);
 long from_timeval(struct timeval time);
@@ -161,6 +170,7 @@ struct timeval to_timeval(long time);
 Deadline after(long duration);
 // A null pointer and a negative number mean no deadline.
 Deadline after_timespec(const struct timespec *duration);
+Deadline at_timespec(const struct timespec *time, clockid_t clock);
 Deadline after_milliseconds(int duration);
 long due_time(Deadline deadline);
 long time_left(Deadline deadline);
@@ -182,3 +192,5 @@ void disarm_timer(Timer *timer);
 struct itimerspec describe_timer(const Timer *timer);
 // Fires the timers that are due, and returns the time of the next one.
 long fire_timers(void);
+// Fires those on a clock of CPU time.
+void fire_cpu_timers(void);

@@ -13,19 +13,40 @@ typedef long (*Handler)(long, long, long, long, long, long);
 extern const Syscall __start_syscalls[], __stop_syscalls[];
 
 unsigned long call_count;
-static Handler handlers[512];
+static const Syscall *syscalls[512];
 
 void register_syscalls(void) {
   for (const Syscall *entry = __start_syscalls; entry < __stop_syscalls; entry++) {
-    handlers[entry->number] = (Handler)entry->handler;
+    ASSERT(syscalls[entry->number] == NULL);
+    syscalls[entry->number] = entry;
   }
 }
 
-static long perform(unsigned long number) {
-  if (number >= COUNT_OF(handlers) || handlers[number] == NULL) return forward_current_call();
-  long arguments[6];
-  get_arguments(&current->context, arguments);
-  return handlers[number](arguments[0], arguments[1], arguments[2], arguments[3], arguments[4], arguments[5]);
+static const Syscall *find_syscall(unsigned long number) {
+  return number < COUNT_OF(syscalls) ? syscalls[number] : NULL;
+}
+
+long perform_call(unsigned long number, Values arguments) {
+  const Syscall *entry = find_syscall(number);
+  if (entry == NULL) return forward(number, arguments);
+  const long *values = arguments.values;
+  return ((Handler)entry->handler)(values[0], values[1], values[2], values[3], values[4], values[5]);
+}
+
+static void return_from_call(long result) {
+  ASSERT(current->state == RUNNABLE);
+  current->is_in_call = false;
+  LOG(LOG_RETURN, result);
+  // The result of rt_sigreturn is a restored register, which can have any value.
+  bool is_status = current->call != SYS_rt_sigreturn;
+  bool may_restart = is_status && result == -ERESTARTSYS;
+  set_result(&current->context, may_restart ? -EINTR : result);
+  if (is_status && result == -ERESTARTNOINTR) repeat_call(&current->context, current->call);
+  release_used_files(current);
+  fire_cpu_timers();
+  flush_if_large();
+  maybe_preempt();
+  deliver_signals(may_restart);
 }
 
 void on_system_call(long number) {
@@ -33,16 +54,34 @@ void on_system_call(long number) {
   current->call = number;
   current->spins = 0;
   if (number != SYS_sched_yield && number != SYS_clock_gettime) current->yields = 0;
-  now += ++current->calls_since_wait > POLLING_CALLS ? POLLING_CALL_TIME : CALL_TIME;
+  long duration = ++current->calls_since_wait > POLLING_CALLS ? POLLING_CALL_TIME : CALL_TIME;
+  now += duration;
+  current->cpu_time += duration;
+  current->process->cpu_time += duration;
 
   LOG(LOG_CALL, number);
-  long result = perform(number);
-  LOG(LOG_RETURN, result);
-  // The result of rt_sigreturn is a restored register, which can have any value.
-  bool may_restart = result == -ERESTARTSYS && number != SYS_rt_sigreturn;
-  set_result(&current->context, may_restart ? -EINTR : result);
-  release_used_files(current);
-  flush_if_large();
-  maybe_preempt();
-  deliver_signals(may_restart);
+  Values arguments;
+  get_arguments(&current->context, arguments.values);
+  current->is_in_call = true;
+  return_from_call(perform_call(number, arguments));
+}
+
+// The kernel has no pointer of its own to the program's addresses, except for null. That is the program's only if a
+// parameter that is declared as a pointer is near null too, or is no address at all, which faults as null does.
+bool is_fault_of_caller(unsigned long address) {
+  if (current == NULL || !current->is_in_call || current->state != RUNNABLE) return false;
+  if (address >= PAGE) return address < KERNEL_CODE || address >= KERNEL_END;
+  const Syscall *entry = find_syscall(current->call);
+  long arguments[6], *argument = arguments;
+  get_arguments(&current->context, arguments);
+  for (const char *text = entry == NULL ? "" : entry->parameters; *text != '\0'; text++) {
+    if (*text == ',') argument++;
+    bool is_pointer = *text == '*' || *text == '[';
+    if (is_pointer && ((unsigned long)*argument <= address || (unsigned long)*argument >= KERNEL_END)) return true;
+  }
+  return false;
+}
+
+void fail_call(void) {
+  return_from_call(-EFAULT);
 }

@@ -8,7 +8,12 @@
 
 typedef struct FreeBlock {
   struct FreeBlock *next;
+  uint64_t mark; // shows a second release, and most writes after the first
 } FreeBlock;
+
+static uint64_t mark_of(const FreeBlock *block) {
+  return ~((uint64_t)block ^ (uint64_t)block->next);
+}
 
 static FreeBlock *free_blocks[64];
 static size_t used;
@@ -29,7 +34,9 @@ void *allocate(size_t size) {
   int order = order_of(size);
   FreeBlock *block = free_blocks[order];
   if (block != NULL) {
+    ASSERT(block->mark == mark_of(block));
     free_blocks[order] = block->next;
+    block->mark = 0;
     return memset(block, 0, size);
   }
   void *fresh = (void *)(KERNEL_HEAP + used);
@@ -41,8 +48,11 @@ void *allocate(size_t size) {
 void deallocate(void *block, size_t size) {
   if (block == NULL) return;
   FreeBlock **list = &free_blocks[order_of(size)];
-  ((FreeBlock *)block)->next = *list;
-  *list = block;
+  FreeBlock *freed = block;
+  ASSERT((unsigned long)block - KERNEL_HEAP < used && freed->mark != mark_of(freed));
+  freed->next = *list;
+  freed->mark = mark_of(freed);
+  *list = freed;
 }
 
 void *buffer_extend(Buffer *buffer, size_t size) {
@@ -63,6 +73,7 @@ void *buffer_front(const Buffer *buffer) {
 }
 
 void buffer_drop(Buffer *buffer, size_t size) {
+  ASSERT(size <= buffer->size);
   buffer->size -= size;
   buffer->start = buffer->size == 0 ? 0 : buffer->start + size;
 }

@@ -12,9 +12,14 @@ Process *find_process(int id) {
   return process;
 }
 
+Process *process_or_own(int id) {
+  return id == 0 ? current->process : find_process(id);
+}
+
 static Process *create_process(int id, Space *space) {
   Process *process = allocate(sizeof *process);
-  process->id = process->group = process->session = id;
+  process->id = process->group = id;
+  process->session = INIT_ID;
   process->descriptor_limit = MAX_DESCRIPTORS;
   process->space = space;
   space->users++;
@@ -26,6 +31,7 @@ static Process *create_process(int id, Space *space) {
 static void load_program(void) {
   NOTIFY(NOTICE_LOAD, current->process->id);
   if (await_result(ask_simulator()) < 0) end_process(NOT_FOUND_STATUS);
+  learn_identity();
 }
 
 void start_process(int id, bool prints) {
@@ -38,6 +44,9 @@ Process *fork_process(bool shares_memory) {
   Process *parent = current->process;
   Process *child = create_process(next_id(), shares_memory ? parent->space : copy_space());
   child->parent = parent;
+  child->parent_thread = current->id;
+  child->uid = parent->uid;
+  child->gid = parent->gid;
   child->group = parent->group;
   child->session = parent->session;
   child->descriptor_limit = parent->descriptor_limit;
@@ -52,11 +61,22 @@ static void resume_vfork_caller(Process *process) {
   process->vfork_caller = 0;
 }
 
+// What exec and exit have in common.
+static void end_program(void) {
+  // A fault from here on could not be undone.
+  current->is_in_call = false;
+  end_other_threads();
+  abandon_futexes(current);
+  delete_signal_timers();
+  destroy_aio_contexts();
+}
+
 void clear_process(void) {
   Process *process = current->process;
-  end_other_threads();
+  end_program();
   close_on_exec();
-  delete_signal_timers();
+  process->has_own_program = true;
+  current->name[0] = '\0';
   for (int number = 1; number <= SIGNAL_COUNT; number++) {
     if (process->actions[number].handler != (unsigned long)SIG_IGN) process->actions[number] = (SignalAction){0};
   }
@@ -73,48 +93,22 @@ void clear_process(void) {
   resume_vfork_caller(process);
 }
 
-void reap(Process *process) {
-  UNLINK(processes, process, next);
-  deallocate(process, sizeof *process);
-}
-
-Signal exit_signal_of(const Process *process) {
-  int status = process->status;
-  if (WIFEXITED(status)) return (Signal){SIGCHLD, CLD_EXITED, process->id, WEXITSTATUS(status)};
-  return (Signal){SIGCHLD, CLD_KILLED, process->id, WTERMSIG(status)};
-}
-
-static void orphan_children(const Process *parent) {
-  for (Process *process = processes, *next; process != NULL; process = next) {
-    next = process->next;
-    if (process->parent != parent) continue;
-    process->parent = NULL;
-    if (process->has_exited) reap(process);
-  }
-}
-
-static bool keeps_zombies(const Process *parent) {
-  const SignalAction *action = &parent->actions[SIGCHLD];
-  return action->handler != (unsigned long)SIG_IGN && !(action->flags & SA_NOCLDWAIT);
-}
-
 void end_process(int status) {
-  Process *process = current->process, *parent = process->parent;
+  Process *process = current->process;
+  ASSERT(!process->has_exited && process->space->users > 0);
   LOG(LOG_EXIT, status);
-  end_other_threads();
+  end_program();
   close_all_descriptors();
-  disarm_timer(&process->alarm);
-  delete_signal_timers();
+  for (size_t i = 0; i < COUNT_OF(process->alarms); i++) disarm_timer(&process->alarms[i].timer);
+  undo_semaphores();
+  if (--process->space->users == 0) remove_regions(0, KERNEL_CODE);
+  process->has_exited = true;
+  process->stop_signal = 0;
+  process->status = status;
+  drop_pending(&process->pending, ALL_SIGNALS);
   orphan_children(process);
   resume_vfork_caller(process);
-  process->space->users--;
-  process->has_exited = true;
-  process->status = status;
   NOTIFY(NOTICE_EXITED, process->id, status);
-  if (parent != NULL) {
-    wake_all(parent);
-    if (process->exit_signal == SIGCHLD) signal_process(parent, exit_signal_of(process));
-  }
-  if (parent == NULL || !keeps_zombies(parent)) reap(process);
+  report_exit(process);
   end_thread();
 }

@@ -26,7 +26,7 @@ static Survey survey_threads(void) {
     long due = due_time(thread->deadline);
     if (thread->state != RUNNABLE && due <= now) wake(thread, -ETIMEDOUT);
     if (thread->state == RUNNABLE) {
-      survey.runnable++;
+      survey.runnable += !thread->is_stopped;
     } else {
       survey.earliest = MIN(survey.earliest, due);
       survey.latest = MIN(survey.latest, due + thread->slack);
@@ -37,7 +37,8 @@ static Survey survey_threads(void) {
 
 static Thread *runnable_thread(unsigned index) {
   for (Thread *thread = threads;; thread = thread->next) {
-    if (thread->state == RUNNABLE && index-- == 0) return thread;
+    ASSERT(thread != NULL);
+    if (thread->state == RUNNABLE && !thread->is_stopped && index-- == 0) return thread;
   }
 }
 
@@ -65,6 +66,7 @@ void schedule(void) {
 }
 
 static long suspend(const void *channel, Deadline deadline, ThreadState state) {
+  ASSERT(current->state == RUNNABLE && state != RUNNABLE);
   current->state = state;
   current->channel = channel;
   current->deadline = deadline;
@@ -79,12 +81,14 @@ long block(const void *channel, Deadline deadline, ThreadState state) {
 }
 
 void wake(Thread *thread, long result) {
+  ASSERT(thread->state != RUNNABLE);
   thread->state = RUNNABLE;
   thread->channel = NULL;
   thread->wake_result = result;
 }
 
 void wake_all(const void *channel) {
+  ASSERT(channel != NULL);
   for (Thread *thread = threads; thread != NULL; thread = thread->next) {
     if (thread->channel == channel) wake(thread, 0);
   }
@@ -92,7 +96,7 @@ void wake_all(const void *channel) {
 
 void finish_call(int thread_id, long result) {
   Thread *thread = find_thread(thread_id);
-  if (thread != NULL) wake(thread, result);
+  if (thread != NULL && thread->state != RUNNABLE) wake(thread, result);
 }
 
 // After any call, another thread may run, or this one may lose the processor for up to 20 ms.

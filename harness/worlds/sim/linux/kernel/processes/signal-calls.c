@@ -2,28 +2,24 @@
 #include "processes.h"
 
 #define MIN_SIGNAL_STACK 2048
+// SS_AUTODISARM, which not every C library has.
+#define DISARMS_ITSELF (1U << 31)
 
-static void discard_pending(Process *process, int number) {
-  process->pending.set &= ~SIGNAL_BIT(number);
-  for (Thread *thread = threads; thread != NULL; thread = thread->next) {
-    if (thread->process == process) thread->pending.set &= ~SIGNAL_BIT(number);
-  }
-}
-
-SYSCALL(rt_sigaction, int number, const SignalAction *action, SignalAction *previous) {
-  if (number < 1 || number > SIGNAL_COUNT) return -EINVAL;
+SYSCALL(rt_sigaction, int number, const SignalAction *action, SignalAction *previous, size_t size) {
+  if (size != sizeof(uint64_t) || number < 1 || number > SIGNAL_COUNT) return -EINVAL;
   Process *process = current->process;
   SignalAction old = process->actions[number];
   if (action != NULL) {
     if (number == SIGKILL || number == SIGSTOP) return -EINVAL;
     process->actions[number] = *action;
-    if (is_ignored(process, number)) discard_pending(process, number);
+    if (is_ignored(process, number)) discard_signals(process, SIGNAL_BIT(number));
   }
   if (previous != NULL) *previous = old;
   return 0;
 }
 
-SYSCALL(rt_sigprocmask, int how, const uint64_t *given, uint64_t *previous) {
+SYSCALL(rt_sigprocmask, int how, const uint64_t *given, uint64_t *previous, size_t size) {
+  if (size != sizeof *given) return -EINVAL;
   uint64_t old = current->mask, set;
   if (given != NULL) {
     // Unwinders use this call to test an address.
@@ -47,6 +43,8 @@ SYSCALL(sigaltstack, const stack_t *stack, stack_t *previous) {
   if (stack != NULL) {
     bool disables = stack->ss_flags & SS_DISABLE;
     if (old.ss_flags == SS_ONSTACK) return -EPERM;
+    if (stack->ss_flags & DISARMS_ITSELF) return missing("flags", DISARMS_ITSELF, EINVAL);
+    if (stack->ss_flags != 0 && stack->ss_flags != SS_ONSTACK && stack->ss_flags != SS_DISABLE) return -EINVAL;
     if (!disables && stack->ss_size < MIN_SIGNAL_STACK) return -ENOMEM;
     current->signal_stack = disables ? (stack_t){0} : *stack;
   }
@@ -59,35 +57,23 @@ SYSCALL(pause, void) {
 }
 
 SYSCALL(rt_sigsuspend, const uint64_t *mask) {
+  if (mask == NULL) return -EFAULT;
   mask_during_call(mask);
   return sys_pause();
 }
 
 SYSCALL(rt_sigtimedwait, const uint64_t *given, siginfo_t *info, const struct timespec *timeout) {
   if (!is_valid_time(timeout)) return -EINVAL;
-  uint64_t set = *given & ~SIGNAL_BIT(SIGKILL);
+  uint64_t set = *given & ~SIGNAL_BIT(SIGKILL) & ~SIGNAL_BIT(SIGSTOP);
+  Deadline deadline = after_timespec(timeout);
   long result = 0;
   if (!(pending_signals() & set)) {
     current->awaited_signals = set;
-    result = block(NULL, after_timespec(timeout), INTERRUPTIBLE);
+    result = block(NULL, deadline, INTERRUPTIBLE);
     current->awaited_signals = 0;
   }
   Signal signal = take_signal(set);
   if (signal.number == 0) return result == -ETIMEDOUT ? -EAGAIN : -EINTR;
   if (info != NULL) *info = describe_signal(signal);
   return signal.number;
-}
-
-SYSCALL(tkill, int id, unsigned number) {
-  if (number > SIGNAL_COUNT) return -EINVAL;
-  if (number == SIGSTOP) return missing("signal", number, EINVAL);
-  Thread *thread = find_thread(id);
-  if (thread == NULL) return -ESRCH;
-  if (number != 0) signal_thread(thread, (Signal){number, SI_TKILL, current->process->id, 0});
-  return 0;
-}
-
-SYSCALL(tgkill, int process_id, int id, unsigned number) {
-  const Thread *thread = find_thread(id);
-  return thread == NULL || thread->process->id != process_id ? -ESRCH : sys_tkill(id, number);
 }

@@ -12,17 +12,16 @@ struct SignalTimer {
   int id;
   clockid_t clock;
   Event event;
-  long overruns;
+  int overruns; // of the signal that was taken last
   Process *process;
   SignalTimer *next;
 };
 
 static void fire(void *owner, long expirations) {
   SignalTimer *timer = owner;
-  Signal signal = {timer->event.signal, SI_TIMER, timer->id, timer->event.value};
+  Signal signal = {timer->event.signal, SI_TIMER, timer->id, timer->event.value, {MIN(expirations - 1, INT_MAX)}};
   Thread *thread = timer->event.kind == SIGEV_THREAD_ID ? find_thread(timer->event.thread) : NULL;
-  timer->overruns = expirations - 1;
-  if (timer->event.kind == SIGEV_SIGNAL) signal_process(timer->process, signal);
+  if (timer->event.kind == SIGEV_SIGNAL || timer->event.kind == SIGEV_THREAD) signal_process(timer->process, signal);
   if (thread != NULL) signal_thread(thread, signal);
 }
 
@@ -32,19 +31,33 @@ static SignalTimer *find_timer(int id) {
   return timer;
 }
 
+void note_overruns(Signal taken) {
+  SignalTimer *timer = find_timer(taken.sender);
+  if (timer != NULL) timer->overruns = taken.overruns;
+}
+
+static bool is_valid_event(Event event) {
+  if (event.kind == SIGEV_NONE) return true;
+  if (event.signal < 1 || event.signal > SIGNAL_COUNT) return false;
+  if (event.kind != SIGEV_THREAD_ID) return event.kind == SIGEV_SIGNAL || event.kind == SIGEV_THREAD;
+  const Thread *thread = find_thread(event.thread);
+  return thread != NULL && thread->process == current->process;
+}
+
 SYSCALL(timer_create, clockid_t clock, const Event *given, int *id) {
-  if (is_cpu_clock(clock)) return missing("CPU clock", clock, EINVAL);
-  if (clock > CLOCK_TAI) return -EINVAL;
+  if (!is_valid_clock(clock)) return -EINVAL;
+  if (clock >= CLOCK_MONOTONIC_RAW && clock <= CLOCK_MONOTONIC_COARSE) return -EOPNOTSUPP;
+  clock = pin_clock(clock);
   Process *process = current->process;
   int free_id = process->timers == NULL ? 0 : process->timers->id + 1;
   Event event = given != NULL ? *given : (Event){.value = free_id, .signal = SIGALRM, .kind = SIGEV_SIGNAL};
-  if (event.kind != SIGEV_NONE && (event.signal < 1 || event.signal > SIGNAL_COUNT)) return -EINVAL;
+  if (!is_valid_event(event)) return -EINVAL;
+  *id = free_id;
 
   SignalTimer *timer = allocate(sizeof *timer);
   *timer = (SignalTimer){.id = free_id, .clock = clock, .event = event, .process = process, .next = process->timers};
   timer->timer = (Timer){.fire = fire, .owner = timer};
   process->timers = timer;
-  *id = free_id;
   return 0;
 }
 
@@ -63,7 +76,7 @@ SYSCALL(timer_gettime, int id, struct itimerspec *setting) {
 
 SYSCALL(timer_getoverrun, int id) {
   const SignalTimer *timer = find_timer(id);
-  return timer == NULL ? -EINVAL : MIN(timer->overruns, INT_MAX);
+  return timer == NULL ? -EINVAL : timer->overruns;
 }
 
 SYSCALL(timer_delete, int id) {

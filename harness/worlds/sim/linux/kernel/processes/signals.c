@@ -2,10 +2,8 @@
 #include "../files/files.h"
 
 #define UNBLOCKABLE (SIGNAL_BIT(SIGKILL) | SIGNAL_BIT(SIGSTOP))
-// Without a terminal, the signals of job control do nothing either.
-#define IGNORED_BY_DEFAULT                                                                                             \
-  (SIGNAL_BIT(SIGCHLD) | SIGNAL_BIT(SIGURG) | SIGNAL_BIT(SIGWINCH) | SIGNAL_BIT(SIGCONT) | SIGNAL_BIT(SIGTSTP) |       \
-   SIGNAL_BIT(SIGTTIN) | SIGNAL_BIT(SIGTTOU))
+#define IGNORED_BY_DEFAULT (SIGNAL_BIT(SIGCHLD) | SIGNAL_BIT(SIGURG) | SIGNAL_BIT(SIGWINCH) | SIGNAL_BIT(SIGCONT))
+#define STOP_SIGNALS (SIGNAL_BIT(SIGSTOP) | SIGNAL_BIT(SIGTSTP) | SIGNAL_BIT(SIGTTIN) | SIGNAL_BIT(SIGTTOU))
 
 bool is_ignored(const Process *process, int number) {
   unsigned long handler = process->actions[number].handler;
@@ -13,35 +11,71 @@ bool is_ignored(const Process *process, int number) {
   return handler == (unsigned long)SIG_IGN;
 }
 
-static void add_pending(PendingSignals *pending, Signal signal) {
-  if (!(pending->set & SIGNAL_BIT(signal.number))) pending->details[signal.number] = signal;
-  pending->set |= SIGNAL_BIT(signal.number);
+static bool stops(const Process *process, int number) {
+  return (STOP_SIGNALS & SIGNAL_BIT(number)) && process->actions[number].handler == (unsigned long)SIG_DFL;
 }
 
 static bool accepts(const Thread *thread, int number) {
   return (~thread->mask | thread->awaited_signals) & SIGNAL_BIT(number);
 }
 
+static void interrupt(Thread *thread) {
+  if (thread->state == INTERRUPTIBLE) wake(thread, -EINTR);
+}
+
+// No thread returns to the program after this.
+static void kill_process(Process *process, Signal signal) {
+  continue_process(process, SIGKILL);
+  add_pending(&process->pending, signal);
+  for (Thread *thread = threads; thread != NULL; thread = thread->next) {
+    if (thread->process == process) interrupt(thread);
+  }
+}
+
 // `receiver` is null if the signal is blocked. It is then kept even if it is ignored, since that may change.
-static void post(PendingSignals *pending, Thread *receiver, Signal signal) {
-  if (receiver == NULL) {
+static void post(Process *process, PendingSignals *pending, Thread *receiver, Signal signal) {
+  uint64_t bit = SIGNAL_BIT(signal.number);
+  if (process->has_exited || (process->pending.set & SIGNAL_BIT(SIGKILL))) return;
+  if (bit & STOP_SIGNALS) discard_signals(process, SIGNAL_BIT(SIGCONT));
+  if (signal.number == SIGCONT) {
+    discard_signals(process, STOP_SIGNALS);
+    continue_process(process, SIGCONT);
+  }
+
+  if (signal.number == SIGKILL) {
+    kill_process(process, signal);
+  } else if (receiver == NULL) {
     add_pending(pending, signal);
     announce_blocked_signal();
-  } else if (!is_ignored(receiver->process, signal.number) || (receiver->mask & SIGNAL_BIT(signal.number))) {
+  } else if (stops(process, signal.number) && !(receiver->mask & bit)) {
+    stop_process(process, signal.number);
+  } else if (!is_ignored(process, signal.number) || (receiver->mask & bit)) {
     add_pending(pending, signal);
-    if (receiver->state == INTERRUPTIBLE) wake(receiver, -EINTR);
+    interrupt(receiver);
   }
 }
 
 void signal_thread(Thread *thread, Signal signal) {
-  post(&thread->pending, accepts(thread, signal.number) ? thread : NULL, signal);
+  post(thread->process, &thread->pending, accepts(thread, signal.number) ? thread : NULL, signal);
 }
 
 void signal_process(Process *process, Signal signal) {
   Thread *thread = threads;
   while (thread != NULL && !(thread->process == process && accepts(thread, signal.number))) thread = thread->next;
   // The chosen thread gets the signal as its own. Otherwise another could take it, and this one would see only EINTR.
-  post(thread != NULL && thread->state == INTERRUPTIBLE ? &thread->pending : &process->pending, thread, signal);
+  bool is_woken = thread != NULL && thread->state == INTERRUPTIBLE;
+  post(process, is_woken ? &thread->pending : &process->pending, thread, signal);
+}
+
+void pass_on_signals(uint64_t set) {
+  PendingSignals *pending = &current->process->pending;
+  for (Thread *thread = threads; thread != NULL && (pending->set & set); thread = thread->next) {
+    if (thread->process != current->process || thread->state != INTERRUPTIBLE) continue;
+    Signal signal = take_pending(pending, set & (~thread->mask | thread->awaited_signals));
+    if (signal.number == 0) continue;
+    add_pending(&thread->pending, signal);
+    interrupt(thread);
+  }
 }
 
 void signal_from_outside(int process_id, int number) {
@@ -54,11 +88,10 @@ uint64_t pending_signals(void) {
 }
 
 Signal take_signal(uint64_t set) {
-  PendingSignals *pending = current->pending.set & set ? &current->pending : &current->process->pending;
-  if (!(pending->set & set)) return (Signal){0};
-  int number = __builtin_ctzl(pending->set & set) + 1;
-  pending->set &= ~SIGNAL_BIT(number);
-  return pending->details[number];
+  if (set & current->process->pending.set & SIGNAL_BIT(SIGKILL)) set = SIGNAL_BIT(SIGKILL);
+  Signal signal = take_pending(current->pending.set & set ? &current->pending : &current->process->pending, set);
+  if (signal.code == SI_TIMER) note_overruns(signal);
+  return signal;
 }
 
 siginfo_t describe_signal(Signal signal) {
@@ -67,20 +100,25 @@ siginfo_t describe_signal(Signal signal) {
   info.si_signo = signal.number;
   info.si_code = signal.code;
   info.si_pid = signal.sender;
+  // A timer has `si_overrun` in this place.
+  info.si_uid = signal.uid;
   // `si_status` is the first half of this field.
   info.si_value.sival_ptr = (void *)signal.status;
   return info;
 }
 
 void set_signal_mask(uint64_t mask) {
+  uint64_t added = mask & ~UNBLOCKABLE & ~current->mask;
   current->mask = mask & ~UNBLOCKABLE;
+  pass_on_signals(added);
 }
 
 void mask_during_call(const uint64_t *mask) {
   if (mask == NULL) return;
+  uint64_t wanted = *mask;
   current->saved_mask = current->mask;
   current->has_saved_mask = true;
-  set_signal_mask(*mask);
+  set_signal_mask(wanted);
 }
 
 static uint64_t take_lasting_mask(void) {
@@ -108,9 +146,15 @@ static void deliver(const siginfo_t *info) {
 }
 
 void deliver_signals(bool may_restart) {
-  while (pending_signals() & ~current->mask) {
+  for (;;) {
+    if (current->is_stopped) schedule();
+    if (!(pending_signals() & ~current->mask)) break;
     Signal signal = take_signal(~current->mask);
     if (is_ignored(current->process, signal.number)) continue;
+    if (stops(current->process, signal.number)) {
+      stop_process(current->process, signal.number);
+      continue;
+    }
     bool restarts = may_restart && (current->process->actions[signal.number].flags & SA_RESTART);
     if (restarts) repeat_call(&current->context, current->call);
     may_restart = false;

@@ -20,6 +20,7 @@ void create_first_space(void) {
 Space *copy_space(void) {
   Space *space = allocate(sizeof(Space));
   space->layout = running->layout;
+  copy_regions(space, running);
   return space;
 }
 
@@ -53,6 +54,7 @@ static Space *hand_over(Space *own, Space *next) {
   bool is_unused = own->users == 0 && own != first_space;
   own->has_turn = false;
   if (is_unused) {
+    ASSERT(own->regions == NULL);
     *own->real_id = 0;
     deallocate(own, sizeof *own);
   }

@@ -16,6 +16,8 @@
 #define SECCOMP_ARCH AUDIT_ARCH_X86_64
 
 // The kernel chooses every address, so none depends on the host's address randomization.
+#define LOW_AREA 0x40000000UL // for MAP_32BIT
+#define LOW_AREA_END 0x80000000UL
 #define LIBRARY_AREA 0x100000000000UL
 #define MAPPING_AREA 0x110000000000UL
 #define BREAK_AREA 0x5e0000000000UL
@@ -24,6 +26,7 @@
 #define KERNEL_HEAP 0x601000000000UL
 #define KERNEL_MAILBOX 0x602000000000UL
 #define KERNEL_SIGNAL_STACK 0x603000000000UL
+#define KERNEL_END 0x604000000000UL
 
 // In the order of a signal frame.
 typedef struct {

@@ -55,9 +55,15 @@ bool enter_handler(const SignalAction *action, const siginfo_t *info, uint64_t m
 SYSCALL(rt_sigreturn, void) {
   Registers *registers = current->context.registers;
   const UserContext *context = (UserContext *)registers->rsp;
-  *registers = context->registers;
+  // An invalid frame is not an error that the call could return.
+  current->is_in_call = false;
+  UserContext saved;
+  Vectors vectors;
+  if (!copy_checked(&saved, context, sizeof saved)) end_process(SIGSEGV);
+  if (!copy_checked(&vectors, saved.vectors, sizeof vectors)) end_process(SIGSEGV);
+  *registers = saved.registers;
   registers->flags &= PROGRAM_FLAGS;
-  load_vectors(context->vectors);
-  set_signal_mask(context->mask);
+  load_vectors(&vectors);
+  set_signal_mask(saved.mask);
   return registers->rax;
 }

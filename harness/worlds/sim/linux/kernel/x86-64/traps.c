@@ -13,12 +13,17 @@ static void on_fault(void) {
   deliver_fault(&fault);
 }
 
-static void divert(Registers *registers, void (*function)(void)) {
-  registers->flags &= PROGRAM_FLAGS;
-  *current->context.registers = *registers;
+// Whatever the kernel stack holds is dropped.
+static void enter_kernel(Registers *registers, void (*function)(void)) {
   registers->rsp = (unsigned long)current->context.registers;
   registers->rbx = (unsigned long)function;
   registers->rip = (unsigned long)enter_function;
+}
+
+static void divert(Registers *registers, void (*function)(void)) {
+  registers->flags &= PROGRAM_FLAGS;
+  *current->context.registers = *registers;
+  enter_kernel(registers, function);
 }
 
 static void on_step(Registers *registers) {
@@ -43,7 +48,9 @@ static void on_signal(int number, siginfo_t *info, ucontext_t *context) {
   } else if (registers->rip == (unsigned long)copy_instruction) {
     registers->rip = (unsigned long)copy_failed;
   } else if (is_in_kernel) {
-    halt(HALT_FAULT, registers->rip - KERNEL_CODE);
+    bool is_bad_access = number == SIGSEGV || number == SIGBUS;
+    if (!is_bad_access || !is_fault_of_caller((long)info->si_addr)) halt(HALT_FAULT, registers->rip - KERNEL_CODE);
+    enter_kernel(registers, fail_call);
   } else if (number == SIGSYS) {
     patch_call_site((uint8_t *)registers->rip - SYSCALL_LENGTH, registers->rax);
     registers->rcx = registers->rip;

@@ -32,6 +32,9 @@ typedef struct {
 // Prints an expression with its value, or with its error.
 #define SHOW(expression) show(#expression, (long)(expression))
 
+// Evaluates the expressions in a new process, and gives its ID.
+#define CHILD(...) (fork() ?: (__VA_ARGS__, _exit(0), 0))
+
 // The arguments after the name of the case.
 extern char **arguments;
 extern char buffer[1 << 20];

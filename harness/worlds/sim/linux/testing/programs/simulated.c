@@ -62,10 +62,6 @@ CASE(count_for_ever) {
   for (;;) is_released++;
 }
 
-CASE(shared_memory) {
-  shmget(IPC_PRIVATE, 4096, 0600);
-}
-
 CASE(ring) {
   if (syscall(SYS_io_uring_setup, 1, buffer) < 0) exit(1);
 }
@@ -140,6 +136,14 @@ CASE(take) {
   if (is_step(way, "private") || is_step(way, "inherited")) memset(map_anonymous(size, MAP_PRIVATE), 1, size);
   if (is_step(way, "inherited") && fork() == 0) pause();
   if (is_step(way, "shared")) memset(map_anonymous(size, MAP_SHARED), 1, size);
+  if (is_step(way, "left")) {
+    char *shared = map_anonymous(size, MAP_SHARED);
+    status_of(CHILD(memset(shared, 1, size)));
+  }
+  if (is_step(way, "detached")) status_of(CHILD(memset(shmat(shmget(IPC_PRIVATE, size, 0600), NULL, 0), 1, size)));
+  for (size_t done = 0; done < size && is_step(way, "returned"); done += sizeof buffer) {
+    munmap(memset(map_anonymous(sizeof buffer, MAP_SHARED), 1, sizeof buffer), sizeof buffer);
+  }
   if (is_step(way, "child") && fork() == 0) memset(map_anonymous(size, MAP_PRIVATE), 1, size), pause();
   if (is_step(way, "allocated") || is_step(way, "mapped")) SHOW(fallocate(file, 0, 0, size));
   if (is_step(way, "mapped")) memset(mmap(NULL, size, PROT_WRITE, MAP_SHARED, file, 0), 1, size);
