@@ -105,6 +105,13 @@ export function createStubServer(options: StubServerOptions): StubServer {
     const flow = flows.get(message.socket);
     if (flow === undefined) return;
     flow.to = hostOf(stubs, message, flow.port);
+    if (flow.to === '') {
+      const asked = truncate(mask(`${message.method} ${message.url}`), 200);
+      throw mistake(
+        `${flow.from} sent \`${asked}\` without a \`Host\` header to port ${flow.port ?? 80}, which several stubs share.`,
+        'Give the stub a `port` of its own and send the request there, or send the header.',
+      );
+    }
     const gone = new Promise<void>((resolve) => response.once('close', resolve));
     const { pass, drop } = calls.begin(flow);
     const hit = await pass('request', requestBytes(message, bytes));

@@ -3,6 +3,7 @@
 export const noticeTypes = [
   'print',
   'listen',
+  'accepted',
   'bind',
   'send',
   'send-to',

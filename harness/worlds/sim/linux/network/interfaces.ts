@@ -1,9 +1,11 @@
 /** The two network interfaces of a container, as rtnetlink(7) and netdevice(7) describe them. */
 import { loopback } from '../../programs/network/internet.ts';
-import { Errno, hex, ints, longAt, Missing, roundUp, struct } from '../abi.ts';
+import { Errno, hex, ints, longAt, Missing, struct } from '../abi.ts';
 import type { Call, Reply } from '../calls/call.ts';
 import type { System } from '../system.ts';
 import { ipBytes } from './addresses.ts';
+import { Family } from './listing.ts';
+import { attribute, findAttribute, type NetlinkRequest } from './netlink.ts';
 
 interface Interface {
   readonly index: number;
@@ -18,7 +20,7 @@ interface Interface {
 }
 
 const Flag = { up: 1, broadcast: 2, loopback: 8, running: 0x40 };
-const Message = { error: 2, done: 3, link: 16, getLinks: 18, address: 20, getAddresses: 22, route: 24, getRoutes: 26 };
+const Message = { link: 16, getLinks: 18, address: 20, getAddresses: 22, route: 24, getRoutes: 26 };
 const RouteAttribute = { destination: 1, interface: 4, source: 7 };
 const mainTable = 254;
 const unicast = 1;
@@ -34,32 +36,25 @@ const Request = {
   mtu: 0x8921,
   mac: 0x8927,
   index: 0x8933,
+  queueLength: 0x8942,
 };
+const isAtUrgentMark = 0x8905;
+const askDriver = 0x8946;
 const Hardware = { ethernet: 1, loopback: 772 };
 const Scope = { global: 0, link: 253, host: 254 };
-const multipart = 2;
-const ipv4 = 2;
+const { ipv4, ipv6 } = Family;
+const anyFamily = 0;
+const ipv6Loopback = Buffer.alloc(16).fill(1, 15);
 const nameSize = 16;
 const requestSize = 40;
-const headerSize = 16;
+const linkSize = 16;
 
-const encodeHeader = struct(headerSize, { size: [0, 4], type: [4, 2], flags: [6, 2], sequence: [8, 4], port: [12, 4] });
-const encodeLink = struct(16, { type: [2, 2], index: [4, 4], flags: [8, 4] });
+const encodeLink = struct(linkSize, { type: [2, 2], index: [4, 4], flags: [8, 4] });
 const encodeAddress = struct(8, { family: [0, 1], prefix: [1, 1], scope: [3, 1], index: [4, 4] });
 const encodeRoute = struct(12, { family: [0, 1], prefix: [1, 1], table: [4, 1], scope: [6, 1], type: [7, 1] });
-const encodeAttribute = struct(4, { size: [0, 2], type: [2, 2] });
 
-/** Returns the datagrams that answer a request. */
-export function answerNetlink(system: System, port: number, request: Buffer): Buffer[] {
-  if (request.length < headerSize) return [];
-  const [type, sequence] = [request.readUInt16LE(4), request.readUInt32LE(8)];
-  const message = (kind: number, ...parts: readonly Uint8Array[]): Buffer => {
-    const body = Buffer.concat(parts);
-    return Buffer.concat([
-      encodeHeader({ size: headerSize + body.length, type: kind, flags: multipart, sequence, port }),
-      body,
-    ]);
-  };
+/** Answers a request of NETLINK_ROUTE. */
+export function describeNetwork(system: System, { type, isDump, body, message }: NetlinkRequest): Buffer[] {
   const link = ({ name, mac, mtu, ...rest }: Interface): Buffer =>
     message(
       Message.link,
@@ -76,6 +71,12 @@ export function answerNetlink(system: System, port: number, request: Buffer): Bu
       attribute(AddressAttribute.local, ip),
       attribute(AddressAttribute.label, Buffer.from(`${name}\0`)),
     );
+  const ipv6Address = ({ index, scope }: Interface): Buffer =>
+    message(
+      Message.address,
+      encodeAddress({ family: ipv6, prefix: 128, scope, index }),
+      attribute(AddressAttribute.address, ipv6Loopback),
+    );
 
   // As on a run's own Docker network, there is no default route.
   const route = ({ index, ip, prefix }: Interface): Buffer =>
@@ -88,12 +89,25 @@ export function answerNetlink(system: System, port: number, request: Buffer): Bu
     );
 
   const interfaces = interfacesOf(system);
-  const done = message(Message.done, ints(0));
-  if (type === Message.getLinks) return [...interfaces.map(link), done];
-  if (type === Message.getAddresses) return [...interfaces.map(address), done];
-  if (type === Message.getRoutes) return [...interfaces.slice(1).map(route), done];
-  system.gaps.missingCall('sendto', `netlink message ${type}`);
-  return [message(Message.error, ints(-new Errno('EOPNOTSUPP').number), request)];
+  const asksFor = (family: number): boolean => body[0] === family || body[0] === anyFamily;
+  // Only loopback has IPv6.
+  const addressesOf = (each: Interface): Buffer[] => [
+    ...(asksFor(ipv4) ? [address(each)] : []),
+    ...(asksFor(ipv6) && each.type === Hardware.loopback ? [ipv6Address(each)] : []),
+  ];
+  if (type === Message.getLinks) return isDump ? interfaces.map(link) : [link(namedIn(body, interfaces))];
+  if (type === Message.getAddresses && isDump) {
+    return interfaces.map((each) => Buffer.concat(addressesOf(each))).filter(({ length }) => length > 0);
+  }
+  if (type === Message.getRoutes && isDump) return asksFor(ipv4) ? interfaces.slice(1).map(route) : [];
+  throw new Missing('EOPNOTSUPP', `netlink message ${type}`);
+}
+
+function namedIn(request: Buffer, interfaces: readonly Interface[]): Interface {
+  const wanted = findAttribute(request.subarray(linkSize), LinkAttribute.name)?.toString().replace(/\0.*/s, '');
+  const found = interfaces.find(({ index, name }) => index === request.readInt32LE(4) || name === wanted);
+  if (found === undefined) throw new Errno('ENODEV');
+  return found;
 }
 
 /** Answers an `ioctl` on a socket. */
@@ -106,6 +120,10 @@ export function describeInterface(call: Call, request: number): Reply {
     if (address !== 0) call.poke(address, Buffer.concat(fitting.map(({ name, ip }) => named(name, socketAddress(ip)))));
     return call.output(2, ints(fitting.length * requestSize));
   }
+  // No urgent data ever arrives.
+  if (request === isAtUrgentMark) return call.output(2, ints(0));
+  // As with a driver that has nothing for `ethtool`, whose counters only serve monitoring.
+  if (request === askDriver) throw new Errno('EOPNOTSUPP');
   if (!Object.values(Request).includes(request)) throw new Missing('ENOTTY', `request ${hex(request)}`);
   const wanted = request === Request.name ? call.bytes(2, requestSize).readInt32LE(nameSize) : call.text(2);
   const found = interfaces.find(({ name, index }) => wanted === name || wanted === index);
@@ -116,6 +134,7 @@ export function describeInterface(call: Call, request: number): Reply {
     [Request.address]: socketAddress(found.ip),
     [Request.broadcast]: socketAddress(found.ip.map((byte, position) => (isNetwork(position) ? byte : 0xff))),
     [Request.mask]: socketAddress(found.ip.map((_, position) => (isNetwork(position) ? 0xff : 0))),
+    [Request.queueLength]: ints(0),
     [Request.mtu]: ints(found.mtu),
     [Request.mac]: Buffer.concat([ints(found.type).subarray(0, 2), found.mac]),
   };
@@ -150,9 +169,6 @@ function interfacesOf({ machine }: System): Interface[] {
     },
   ];
 }
-
-const attribute = (type: number, value: Uint8Array): Buffer =>
-  Buffer.concat([encodeAttribute({ size: 4 + value.length, type }), value], 4 + roundUp(value.length, 4));
 
 const socketAddress = (ip: Uint8Array): Buffer => Buffer.concat([ints(ipv4), ip]);
 

@@ -7,15 +7,20 @@ import { Errno } from '../abi.ts';
 import type { Notice, Values } from '../link/protocol.ts';
 import type { System } from '../system.ts';
 import { endpointOf, ipNumber, nameServer } from './addresses.ts';
+import { describeSockets } from './diagnostics.ts';
 import { answerQuery } from './dns.ts';
-import { answerNetlink } from './interfaces.ts';
+import { describeNetwork } from './interfaces.ts';
+import { readListing } from './listing.ts';
+import { answerNetlink, type NetlinkProtocol } from './netlink.ts';
+import { anyAddress, type Member, SharedPorts } from './shared-ports.ts';
 
-/** A port of the machine. With SO_REUSEPORT, several sockets take turns on it. */
-interface Port<Bound> {
-  readonly name: string;
-  readonly sockets: number[];
-  readonly bound: Bound;
+interface ListeningSocket extends Member {
+  backlog: number;
+  /** The connections that the program has not accepted yet. */
+  waiting: number;
 }
+
+const routeProtocol = 0;
 
 /** The clients' machine, which is the first one, also serves the stubs. */
 const stubAddress = addressOf(0);
@@ -23,21 +28,21 @@ const stubAddress = addressOf(0);
 export class Sockets {
   private readonly system: System;
   private readonly streams = new Map<number, Stream>();
-  private readonly listeners = new Map<number, Port<Listener>>();
-  private readonly datagramPorts = new Map<number, Port<DatagramSocket>>();
+  private readonly listeners: SharedPorts<Listener, ListeningSocket>;
+  private readonly datagramPorts: SharedPorts<DatagramSocket, Member>;
   private lastAccepted = 0;
 
   constructor(system: System) {
     this.system = system;
+    this.listeners = new SharedPorts(system.machine.address);
+    this.datagramPorts = new SharedPorts(system.machine.address);
   }
 
   /** Returns the local port. */
-  connect([id, ip, port]: Values): number {
+  connect([id, ip, port, localPort]: Values): number {
     const { machine, post } = this.system;
-    const stream = machine.connect(endpointOf(ip, port), {
-      ...this.eventsOf(id),
-      connected: () => post('connected', [id]),
-    });
+    const events = { ...this.eventsOf(id), connected: () => post('connected', [id]) };
+    const stream = machine.connect(endpointOf(ip, port), events, localPort === 0 ? undefined : localPort);
     this.streams.set(id, stream);
     return stream.local.port;
   }
@@ -61,18 +66,20 @@ export class Sockets {
         this.close(id, values[1] === 1);
         break;
       case 'listen':
-        this.listen(id, endpointOf(values[1], values[2]));
+        this.listen(id, endpointOf(values[1], values[2]), values[3]);
+        break;
+      case 'accepted':
+        (this.listeners.socketOf(id) as ListeningSocket).waiting--;
         break;
       case 'bind':
         this.bind(id, endpointOf(values[1], values[2]));
         break;
       case 'send-to':
-        this.sendTo(id, endpointOf(values[1], values[2]), bytes);
+        this.sendTo(id, endpointOf(values[1], values[2]), bytes, values[3] === 1);
         break;
       default:
         assert(type === 'netlink', `the kernel did not wait for an answer to ${type}`);
-        for (const answer of answerNetlink(this.system, values[1], bytes))
-          this.system.link.add('datagram', [id], answer);
+        this.answerNetlink(values, bytes);
     }
   }
 
@@ -90,40 +97,55 @@ export class Sockets {
     stream?.setUserTimeout(userTimeout === 0 ? undefined : milliseconds(userTimeout));
   }
 
-  private listen(id: number, at: Endpoint): void {
+  private listen(id: number, address: Endpoint, backlog: number): void {
     const { machine, post } = this.system;
-    join(this.listeners, id, at, (listeners) =>
-      machine.listen(at, (stream) => {
+    const known = this.listeners.socketOf(id);
+    if (known !== undefined) {
+      known.backlog = backlog;
+      return;
+    }
+    this.listeners.join({ id, at: address, backlog, waiting: 0 }, (at, sockets) => {
+      const accept = (stream: Stream): StreamEvents => {
+        const listener = machine.random.pick(candidatesAmong(sockets));
         const accepted = --this.lastAccepted;
+        listener.waiting++;
         this.streams.set(accepted, stream);
-        post('accepted', [
-          machine.random.pick(listeners),
-          accepted,
-          ipNumber(stream.remote.address),
-          stream.remote.port,
-        ]);
+        post('accepted', [listener.id, accepted, ipNumber(stream.remote.address), stream.remote.port]);
         return this.eventsOf(accepted);
-      }),
-    );
+      };
+      return machine.listen(at, accept, () => candidatesAmong(sockets).reduce((room, each) => room + roomOf(each), 0));
+    });
   }
 
-  private bind(id: number, at: Endpoint): void {
+  private bind(id: number, address: Endpoint): void {
     const { machine, post } = this.system;
-    join(this.datagramPorts, id, at, (sockets) =>
-      machine.bind(at, (bytes, { address, port }) =>
-        post('datagram', [sockets[port % sockets.length] as number, ipNumber(address), port], bytes),
+    this.datagramPorts.join({ id, at: address }, (at, sockets) =>
+      machine.bind(at, (bytes, from) =>
+        post('datagram', [(sockets[0] as Member).id, ipNumber(from.address), from.port], bytes),
       ),
     );
   }
 
-  private sendTo(id: number, to: Endpoint, bytes: Buffer): void {
+  private sendTo(id: number, to: Endpoint, bytes: Buffer, reportsRefusal: boolean): void {
     const { machine, post } = this.system;
     if (to.address !== nameServer) {
-      this.datagramPorts.get(id)?.bound.send(bytes, to);
+      const refused = (): void => post('failed', [id, new Errno('ECONNREFUSED').number]);
+      this.datagramPorts.boundOf(id)?.send(bytes, to, reportsRefusal ? refused : undefined);
       return;
     }
-    const answer = answerQuery(bytes, machine.resolve);
+    // Docker's name server forgets a container while it is down.
+    const answer = answerQuery(bytes, (name) => machine.resolve(name).filter((address) => !machine.isDown(address)));
     if (answer !== undefined) post('datagram', [id, ipNumber(nameServer), to.port], answer);
+  }
+
+  private answerNetlink([id, port, protocol, listingSize]: Values, bytes: Buffer): void {
+    const { system } = this;
+    const describe: NetlinkProtocol = (request) =>
+      protocol === routeProtocol
+        ? describeNetwork(system, request)
+        : describeSockets(request, readListing(bytes.subarray(0, listingSize)), system.options.uid);
+    for (const answer of answerNetlink(system, port, bytes.subarray(listingSize), describe))
+      system.link.add('datagram', [id], answer);
   }
 
   private close(id: number, resets: boolean): void {
@@ -131,8 +153,8 @@ export class Sockets {
     if (resets) stream?.reset();
     else stream?.close();
     this.streams.delete(id);
-    leave(this.listeners, id);
-    leave(this.datagramPorts, id);
+    this.listeners.leave(id);
+    this.datagramPorts.leave(id);
   }
 
   private eventsOf(id: number): StreamEvents {
@@ -141,6 +163,7 @@ export class Sockets {
       data: (bytes) => post('data', [id], bytes),
       ended: () => post('ended', [id]),
       drained: () => post('set-full', [id, 0]),
+      watchesLateReset: true,
       failed: (code) => post('failed', [id, new Errno(code).number]),
     };
   }
@@ -148,23 +171,12 @@ export class Sockets {
 
 const isTlsHandshake = (bytes: Buffer): boolean => bytes[0] === 0x16 && bytes[1] === 3 && bytes[5] === 1;
 
-function join<Bound>(
-  ports: Map<number, Port<Bound>>,
-  id: number,
-  at: Endpoint,
-  open: (sockets: readonly number[]) => Bound,
-): void {
-  const name = `${at.address}:${at.port}`;
-  const sockets: number[] = [];
-  const port = [...ports.values()].find((other) => other.name === name) ?? { name, sockets, bound: open(sockets) };
-  port.sockets.push(id);
-  ports.set(id, port);
-}
+const roomOf = ({ backlog, waiting }: ListeningSocket): number => backlog + 1 - waiting;
 
-function leave(ports: Map<number, Port<Listener>>, id: number): void {
-  const port = ports.get(id);
-  if (port === undefined) return;
-  ports.delete(id);
-  port.sockets.splice(port.sockets.indexOf(id), 1);
-  if (port.sockets.length === 0) port.bound.close();
+/** A listener on the node's own address comes before one on all addresses, and then one with room before a full one. */
+function candidatesAmong(sockets: readonly ListeningSocket[]): readonly ListeningSocket[] {
+  const exact = sockets.filter(({ at }) => at.address !== anyAddress);
+  const matching = exact.length > 0 ? exact : sockets;
+  const free = matching.filter((socket) => roomOf(socket) > 0);
+  return free.length > 0 ? free : matching;
 }

@@ -226,12 +226,13 @@ export class Socket implements Stream, Handle {
     this.process?.handles.delete(this);
   }
 
-  /** What the program is to be told next. After FIN, a program learns of a failure only by writing. */
+  /** What the program is to be told next. After FIN, most learn of a failure only by writing. */
   private pending(): 'data' | 'ended' | 'failed' | undefined {
     if (this.isReading && this.inbox.length > 0) return 'data';
     if (this.isReading && this.fin === 'received') return 'ended';
     if (this.failure === undefined) return undefined;
-    return this.isFailureUrgent || (this.inbox.length === 0 && this.fin === 'none') ? 'failed' : undefined;
+    const isNext = this.fin === 'none' || (this.fin === 'reported' && this.events?.watchesLateReset === true);
+    return this.isFailureUrgent || (this.inbox.length === 0 && isNext) ? 'failed' : undefined;
   }
 
   private notify(): void {

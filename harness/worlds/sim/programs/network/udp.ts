@@ -1,4 +1,5 @@
-/** UDP sockets. A datagram that is lost, or that reaches a closed port, disappears without an error. */
+/** UDP sockets. A lost datagram disappears without an error. So does one that reaches a closed port, unless its sender asks. */
+import type { ProgramHost } from '../host.ts';
 import type { DatagramSocket, Endpoint } from '../machine.ts';
 import type { ProgramProcess } from '../process.ts';
 import { headerSize, type IpPacket, isLoopback, loopback } from './internet.ts';
@@ -21,9 +22,20 @@ export function bind(process: ProgramProcess, at: Endpoint, receive: Receiver): 
       if (handles.has(socket)) receive(bytes, from);
     });
   });
+  // ICMP's "port unreachable".
+  const sendRefusal = (peer: ProgramHost, refused: () => void): void =>
+    internet.network.send({
+      from: peer.index,
+      to: host.index,
+      sentAt: scheduler.now,
+      body: null,
+      size: headerSize,
+      arrive: () => process.post(() => handles.has(socket) && refused()),
+      lose() {},
+    });
   const socket: DatagramSocket = {
     port,
-    send(bytes, to) {
+    send(bytes, to, refused) {
       const peer = internet.route(host, to.address);
       if (peer === undefined || !handles.has(socket)) return;
       const copy = Buffer.from(bytes);
@@ -37,7 +49,10 @@ export function bind(process: ProgramProcess, at: Endpoint, receive: Receiver): 
           journal.received(peer, host, port, copy);
           const address = isLoopback(to.address) ? loopback : host.address;
           const receiver = peer.udpPorts.find(to);
-          if (receiver === undefined) return;
+          if (receiver === undefined) {
+            if (refused !== undefined) sendRefusal(peer, refused);
+            return;
+          }
           receiver(Buffer.from(copy), { address, port });
           for (const listener of internet.dataListeners) listener(host.id, peer.id);
         },

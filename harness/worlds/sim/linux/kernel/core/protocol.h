@@ -12,11 +12,12 @@ typedef struct {
 typedef enum {
   // These are collected, and need no answer.
   NOTICE_PRINT,         // stream; text. Stream 3 has the records of `log.c`, each of which waits for an answer.
-  NOTICE_LISTEN,        // socket, IP address, port
+  NOTICE_LISTEN,        // socket, IP address, port, backlog
+  NOTICE_ACCEPTED,      // listener
   NOTICE_BIND,          // socket, IP address, port
   NOTICE_SEND,          // socket; data
-  NOTICE_SEND_TO,       // socket, IP address, port; data
-  NOTICE_NETLINK,       // socket, port; request
+  NOTICE_SEND_TO,       // socket, IP address, port, whether to report a refusal; data
+  NOTICE_NETLINK,       // socket, port, protocol, the size of a list of sockets; that list and the request
   NOTICE_SET_READING,   // socket, whether there is room
   NOTICE_KEEP_ALIVE,    // socket, idle seconds or 0, seconds between probes, probes, user timeout in ms or 0
   NOTICE_END,           // socket
@@ -37,7 +38,7 @@ typedef enum {
   NOTICE_CALL,    // system call, process, thread, the handles of three arguments; six arguments
   NOTICE_READ,    // handle, offset or -1, size, whether to keep the position, file flags
   NOTICE_WRITE,   // handle, offset or -1, file flags, thread; data
-  NOTICE_CONNECT, // socket, IP address, port
+  NOTICE_CONNECT, // socket, IP address, port, local port or 0
   NOTICE_RESULT,  // the result of the last command; data
   NOTICE_HALT,    // reason, system call, detail; the file of a failed assertion
 } Notice;

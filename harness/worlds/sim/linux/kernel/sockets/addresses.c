@@ -10,6 +10,32 @@ bool is_loopback(const Address *address) {
   return address->ip >> 24 == IN_LOOPBACKNET;
 }
 
+bool is_group(const Address *address) {
+  return address->ip >= INADDR_UNSPEC_GROUP || address->ip == (settings.ip | 0xff);
+}
+
+bool is_own_ip(uint32_t ip) {
+  return ip == INADDR_ANY || ip == settings.ip || ip >> 24 == IN_LOOPBACKNET;
+}
+
+long read_ipv6_address(const struct in6_addr *ip, Address *address) {
+  address->ip = __builtin_bswap32(ip->s6_addr32[3]);
+  if (ip->s6_addr[0] == 0xff) return missing("IPv6 group address", address->ip, EADDRNOTAVAIL);
+  if (ip->s6_addr32[0] != 0 || ip->s6_addr32[1] != 0) return -EADDRNOTAVAIL;
+  if (ip->s6_addr32[2] == MAPPED_MARK) return 0;
+  if (ip->s6_addr32[2] != 0 || address->ip > 1) return -EADDRNOTAVAIL;
+  address->is_ipv6 = true;
+  address->ip = address->ip == 1 ? INADDR_LOOPBACK : INADDR_ANY;
+  return 0;
+}
+
+struct in6_addr to_ipv6(const Address *address) {
+  struct in6_addr ip = {0};
+  ip.s6_addr32[2] = address->is_ipv6 ? 0 : MAPPED_MARK;
+  ip.s6_addr32[3] = __builtin_bswap32(address->is_ipv6 ? is_loopback(address) : address->ip);
+  return ip;
+}
+
 static long read_ipv4(const struct sockaddr_in *from, socklen_t size, Address *address) {
   if (size < sizeof *from) return -EINVAL;
   if (from->sin_family != AF_INET) return -EAFNOSUPPORT;
@@ -21,14 +47,14 @@ static long read_ipv4(const struct sockaddr_in *from, socklen_t size, Address *a
 static long read_ipv6(const struct sockaddr_in6 *from, socklen_t size, Address *address) {
   if (size < offsetof(struct sockaddr_in6, sin6_scope_id)) return -EINVAL;
   if (from->sin6_family != AF_INET6) return -EAFNOSUPPORT;
-  const struct in6_addr *ip = &from->sin6_addr;
   address->port = __builtin_bswap16(from->sin6_port);
-  address->ip = __builtin_bswap32(ip->s6_addr32[3]);
-  if (ip->s6_addr32[0] != 0 || ip->s6_addr32[1] != 0) return -EADDRNOTAVAIL;
-  if (ip->s6_addr32[2] == MAPPED_MARK) return 0;
-  if (ip->s6_addr32[2] != 0 || address->ip > 1) return -EADDRNOTAVAIL;
-  address->is_ipv6 = true;
-  address->ip = address->ip == 1 ? INADDR_LOOPBACK : INADDR_ANY;
+  return read_ipv6_address(&from->sin6_addr, address);
+}
+
+// The groups are left out, because no interface, address or route ever changes.
+static long read_netlink(const struct sockaddr_nl *from, socklen_t size, Address *address) {
+  if (size < sizeof *from || from->nl_family != AF_NETLINK) return -EINVAL;
+  address->port = from->nl_pid;
   return 0;
 }
 
@@ -41,6 +67,7 @@ static long read_name(const struct sockaddr_un *from, socklen_t size, Address *a
 
 long read_address(const Socket *socket, const void *from, socklen_t size, Address *address) {
   *address = (Address){0};
+  if (size > sizeof(struct sockaddr_storage)) return -EINVAL;
   if (from == NULL) return -EFAULT;
   switch (socket->family) {
   case AF_INET:
@@ -51,18 +78,26 @@ long read_address(const Socket *socket, const void *from, socklen_t size, Addres
   case AF_UNIX:
     return read_name(from, size, address);
   default:
-    return 0;
+    return read_netlink(from, size, address);
   }
+}
+
+static long check_route(const Socket *socket, Address *address) {
+  if (is_group(address)) return missing("group address", address->ip, ENETUNREACH);
+  if (address->ip == INADDR_ANY) address->ip = INADDR_LOOPBACK;
+  const Address *local = &socket->local;
+  if (socket->family == AF_INET6 && !address->is_ipv6 && option_of(socket, IPPROTO_IPV6, IPV6_V6ONLY))
+    return -ENETUNREACH;
+  if (address->is_ipv6 && !local->is_ipv6) return -EAFNOSUPPORT;
+  return is_loopback(local) && !is_own_ip(address->ip) ? -EINVAL : 0;
 }
 
 long read_destination(const Socket *socket, const void *from, socklen_t size, Address *address) {
   long error = read_address(socket, from, size, address);
   if (error < 0) return error == -EADDRNOTAVAIL ? -ENETUNREACH : error;
-  if (is_internet(socket)) {
-    bool is_broadcast = !is_loopback(address) && address->ip == (settings.ip | 0xff);
-    if (address->ip >= INADDR_UNSPEC_GROUP || is_broadcast) return missing("group address", address->ip, ENETUNREACH);
-    if (address->ip == INADDR_ANY) address->ip = INADDR_LOOPBACK;
-  }
+  if (is_internet(socket)) return check_route(socket, address);
+  if (socket->family == AF_NETLINK) return address->port == 0 ? 0 : missing("netlink port", address->port, EPERM);
+  if (address->name_size == 0) return -EINVAL;
   if (address->name[0] == '\0') return 0;
   struct stat status = {0};
   error = forward(SYS_newfstatat, VALUES(AT_FDCWD, (long)address->name, (long)&status));
@@ -70,8 +105,9 @@ long read_destination(const Socket *socket, const void *from, socklen_t size, Ad
   return error;
 }
 
-void write_address(const Socket *socket, const Address *address, void *to, socklen_t *size) {
-  if (to == NULL) return;
+long write_address(const Socket *socket, const Address *address, void *to, socklen_t *size) {
+  if (to == NULL) return 0;
+  if ((int)*size < 0) return -EINVAL;
   union {
     struct sockaddr_storage any;
     struct sockaddr_in ipv4;
@@ -88,8 +124,7 @@ void write_address(const Socket *socket, const Address *address, void *to, sockl
   case AF_INET6:
     length = sizeof result.ipv6;
     result.ipv6.sin6_port = __builtin_bswap16(address->port);
-    result.ipv6.sin6_addr.s6_addr32[2] = address->is_ipv6 ? 0 : MAPPED_MARK;
-    result.ipv6.sin6_addr.s6_addr32[3] = __builtin_bswap32(address->is_ipv6 ? is_loopback(address) : address->ip);
+    result.ipv6.sin6_addr = to_ipv6(address);
     break;
   case AF_UNIX:
     length = NAME_OFFSET + address->name_size;
@@ -101,6 +136,7 @@ void write_address(const Socket *socket, const Address *address, void *to, sockl
   }
   memcpy(to, &result, MIN(*size, length));
   *size = length;
+  return 0;
 }
 
 Address source_for(const Socket *socket, const Address *destination) {
@@ -112,21 +148,23 @@ Address source_for(const Socket *socket, const Address *destination) {
   return source;
 }
 
+Address local_address_of(const Socket *socket) {
+  bool has_remote = socket->state != UNCONNECTED && socket->state != LISTENING;
+  return has_remote ? source_for(socket, &socket->remote) : socket->local;
+}
+
 SYSCALL(getsockname, int descriptor, void *address, socklen_t *size) {
   Socket *socket;
   long error = use_socket(descriptor, &socket);
   if (error < 0) return error;
-  Address local =
-      socket->state == UNCONNECTED || socket->state == LISTENING ? socket->local : source_for(socket, &socket->remote);
-  write_address(socket, &local, address, size);
-  return 0;
+  Address local = local_address_of(socket);
+  return write_address(socket, &local, address, size);
 }
 
 SYSCALL(getpeername, int descriptor, void *address, socklen_t *size) {
   Socket *socket;
   long error = use_socket(descriptor, &socket);
   if (error < 0) return error;
-  if (socket->state != CONNECTED) return -ENOTCONN;
-  write_address(socket, &socket->remote, address, size);
-  return 0;
+  if (socket->state != CONNECTED && socket->family != AF_NETLINK) return -ENOTCONN;
+  return write_address(socket, &socket->remote, address, size);
 }

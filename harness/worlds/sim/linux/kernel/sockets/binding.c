@@ -20,7 +20,8 @@ static bool covers(const Socket *socket, const Address *address) {
 }
 
 static bool have_same_protocol(const Socket *one, const Socket *other) {
-  return one->type == other->type && (one->family == other->family || (is_internet(one) && is_internet(other)));
+  bool have_same_family = one->family == other->family || (is_internet(one) && is_internet(other));
+  return have_same_family && one->type == other->type && one->protocol == other->protocol;
 }
 
 static bool both_have(const Socket *one, const Socket *other, int option) {
@@ -33,7 +34,8 @@ static bool may_share(const Socket *socket, const Socket *other) {
          (both_have(socket, other, SO_REUSEADDR) && other->state != LISTENING);
 }
 
-static bool is_taken(const Socket *socket, bool allows_sharing) {
+// Accepted and closed connections do not hold their port, as if each socket had SO_REUSEADDR towards them.
+bool is_taken(const Socket *socket, bool allows_sharing) {
   for (const Socket *other = bound; other != NULL; other = other->next_bound) {
     if (other == socket || !have_same_protocol(socket, other)) continue;
     bool overlaps = covers(other, &socket->local) || covers(socket, &other->local);
@@ -72,7 +74,9 @@ static long claim_local_address(Socket *socket) {
   Address *address = &socket->local;
   if (address->name[0] != '\0') return create_socket_file(address);
   if (socket->family == AF_UNIX && address->name_size == 0) choose_name(address);
-  if (address->ip != INADDR_ANY && address->ip != settings.ip && !is_loopback(address)) return -EADDRNOTAVAIL;
+  if (is_group(address)) return missing("group address", address->ip, EADDRNOTAVAIL);
+  if (!is_own_ip(address->ip) && !option_of(socket, IPPROTO_IP, IP_FREEBIND)) return -EADDRNOTAVAIL;
+  if (socket->family == AF_INET6 && !address->is_ipv6 && option_of(socket, IPPROTO_IPV6, IPV6_V6ONLY)) return -EINVAL;
   if (socket->family != AF_UNIX && address->port == 0) return choose_port(socket);
   return is_taken(socket, true) ? -EADDRINUSE : 0;
 }
@@ -85,6 +89,7 @@ static long bind_to(Socket *socket, Address address) {
     socket->local = previous;
     return error;
   }
+  if (address.is_ipv6 && is_loopback(&address)) set_number_option(socket, IPPROTO_IPV6, IPV6_V6ONLY, true);
   socket->is_bound = true;
   socket->next_bound = bound;
   bound = socket;
@@ -96,7 +101,8 @@ static long bind_to(Socket *socket, Address address) {
 }
 
 long bind_if_needed(Socket *socket) {
-  return socket->is_bound || socket->family == AF_UNIX ? 0 : bind_to(socket, socket->local);
+  bool needs_address = socket->family != AF_UNIX || option_of(socket, SOL_SOCKET, SO_PASSCRED);
+  return socket->is_bound || !needs_address ? 0 : bind_to(socket, socket->local);
 }
 
 void unbind(Socket *socket) {
@@ -108,12 +114,35 @@ bool is_reachable_from_outside(const Socket *socket) {
   return is_internet(socket) && covers(socket, &(Address){.ip = settings.ip, .port = socket->local.port});
 }
 
-Socket *find_receiver(const Socket *sender, const Address *address) {
+// Of the sockets that cover an address, one with the highest rank gets its traffic. Rank 0 gets none.
+static int rank_of(const Socket *socket, const Address *source) {
+  if (socket->type != SOCK_DGRAM && socket->state != LISTENING) return 0;
+  if (!is_internet(socket)) return 1;
+  bool is_connected = socket->state == CONNECTED;
+  if (is_connected && (source->ip != socket->remote.ip || source->port != socket->remote.port)) return 0;
+  return 1 + (socket->family == AF_INET) + 2 * (socket->local.ip != INADDR_ANY) + 4 * is_connected;
+}
+
+// With SO_REUSEPORT, the source decides among equals. Otherwise the one that was bound last wins.
+Socket *find_receiver(const Socket *sender, const Address *source, const Address *address) {
+  Socket *best = NULL;
+  int best_rank = 0, equals = 0;
   for (Socket *socket = bound; socket != NULL; socket = socket->next_bound) {
-    bool receives = socket->type == SOCK_DGRAM || socket->state == LISTENING;
-    if (receives && have_same_protocol(sender, socket) && covers(socket, address)) return socket;
+    int rank = have_same_protocol(sender, socket) && covers(socket, address) ? rank_of(socket, source) : 0;
+    if (rank == 0 || rank < best_rank) continue;
+    equals = rank > best_rank ? 1 : equals + 1;
+    uint64_t hash = mix_bits((uint64_t)source->ip << 32 | source->port << 16 | equals);
+    if (rank > best_rank || (option_of(socket, SOL_SOCKET, SO_REUSEPORT) && hash % equals == 0)) best = socket;
+    best_rank = rank;
   }
-  return NULL;
+  return best;
+}
+
+bool is_bound_with_other_type(const Socket *sender, const Address *address) {
+  for (const Socket *socket = bound; socket != NULL && address->inode != 0; socket = socket->next_bound) {
+    if (socket->local.inode == address->inode) return socket->type != sender->type;
+  }
+  return false;
 }
 
 SYSCALL(bind, int descriptor, const void *given, socklen_t size) {
@@ -122,24 +151,7 @@ SYSCALL(bind, int descriptor, const void *given, socklen_t size) {
   long error = use_socket(descriptor, &socket);
   if (error == 0) error = read_address(socket, given, size, &address);
   if (error < 0) return error;
-  return socket->is_bound || socket->state != UNCONNECTED ? -EINVAL : bind_to(socket, address);
-}
-
-// The backlog has no limit.
-SYSCALL(listen, int descriptor, unsigned backlog) {
-  Socket *socket;
-  long error = use_socket(descriptor, &socket);
-  if (error < 0) return error;
-  if (socket->type == SOCK_DGRAM) return -EOPNOTSUPP;
-  socket->backlog = MIN(backlog, MAX_BACKLOG);
-  if (socket->state == LISTENING) return 0;
-  if (socket->state != UNCONNECTED || bind_if_needed(socket) < 0 || !socket->is_bound) return -EINVAL;
-  if (is_taken(socket, true)) return -EADDRINUSE;
-  socket->state = LISTENING;
-  // The simulator also learns of a listener on 127.0.0.1, so that it can explain why clients do not reach it.
-  if (is_reachable_from_outside(socket) || (is_internet(socket) && !socket->local.is_ipv6)) {
-    attach_to_network(socket);
-    NOTIFY(NOTICE_LISTEN, socket->id, socket->local.ip, socket->local.port);
-  }
-  return 0;
+  bool has_address =
+      socket->is_bound || (is_internet(socket) ? socket->state != UNCONNECTED : socket->local.name_size > 0);
+  return has_address ? -EINVAL : bind_to(socket, address);
 }

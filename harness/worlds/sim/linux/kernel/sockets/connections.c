@@ -1,33 +1,13 @@
 // Opens and closes connections.
 #include "sockets.h"
 
+// `net.ipv4.tcp_syn_retries`. The first one follows after a second, and each later one after twice the time.
+#define MAX_SYN_RETRIES 6
+
 void join(Socket *one, Socket *other) {
   one->peer = other;
   other->peer = one;
   one->state = other->state = CONNECTED;
-}
-
-Socket *queue_connection(Socket *listener, const Address *local, const Address *remote) {
-  Socket *socket = create_socket(listener->family, listener->type, 0);
-  socket->state = CONNECTED;
-  socket->local = *local;
-  socket->remote = *remote;
-  socket->sent_at = socket->received_at = now;
-  if (is_internet(socket)) {
-    memcpy(socket->options, listener->options, sizeof socket->options);
-    socket->linger = listener->linger;
-    socket->receive_timeout = listener->receive_timeout;
-    socket->send_timeout = listener->send_timeout;
-  }
-  *(Socket **)buffer_extend(&listener->received, sizeof socket) = socket;
-  announce(&listener->file, READABLE);
-  return socket;
-}
-
-static Socket *take_connection(Socket *listener) {
-  Socket *socket = *(Socket **)buffer_front(&listener->received);
-  buffer_drop(&listener->received, sizeof socket);
-  return socket;
 }
 
 void fail_connection(Socket *socket, int error) {
@@ -45,9 +25,7 @@ void receive_end(Socket *socket) {
 static void leave_peer(Socket *socket, bool resets) {
   Socket *peer = socket->peer;
   socket->peer = peer->peer = NULL;
-  if (socket->type == SOCK_DGRAM) {
-    announce(&peer->file, WRITABLE);
-  } else if (socket->family == AF_UNIX) {
+  if (socket->family == AF_UNIX) {
     fail_connection(peer, resets ? ECONNRESET : 0);
   } else if (resets && !(socket->is_write_shut && peer->is_write_shut)) {
     fail_connection(peer, socket->is_write_shut ? EPIPE : ECONNRESET);
@@ -57,111 +35,122 @@ static void leave_peer(Socket *socket, bool resets) {
 }
 
 void disconnect(Socket *socket) {
-  while (socket->state == LISTENING && socket->received.size > 0) {
-    Socket *waiting = take_connection(socket);
-    waiting->linger = (struct linger){.l_onoff = true};
-    release_file(&waiting->file);
-  }
-  bool resets = socket->received.size > 0 || (socket->linger.l_onoff && socket->linger.l_linger == 0);
-  if (socket->peer != NULL) leave_peer(socket, resets);
+  if (socket->state == LISTENING) refuse_waiting_connections(socket);
+  const struct linger *linger = &socket->options.linger;
+  bool aborts = linger->l_onoff && linger->l_linger == 0 && (is_internet(socket) || socket->is_unaccepted);
+  bool resets = socket->received.size > 0 || aborts;
+  if (socket->peer != NULL && socket->type != SOCK_DGRAM) leave_peer(socket, resets);
   detach_from_network(socket, resets);
+  disarm_timer(&socket->syn_timer);
   socket->state = UNCONNECTED;
   socket->is_read_shut = socket->is_write_shut = socket->has_peer_ended = false;
+  announce_room(socket);
 }
 
-static long connect_locally(Socket *socket) {
-  Socket *listener = find_receiver(socket, &socket->remote);
-  if (listener == NULL) return -ECONNREFUSED;
-  long error = bind_if_needed(socket);
-  if (error < 0) return error;
-  if (socket->family == AF_UNIX) socket->remote = listener->local;
+static void connect_locally(Socket *socket);
+
+static void repeat_syn(void *owner, long expirations) {
+  Socket *socket = owner;
+  socket->syn_retries += expirations;
+  if (socket->syn_retries > MAX_SYN_RETRIES) {
+    fail_connection(socket, ETIMEDOUT);
+  } else {
+    connect_locally(socket);
+  }
+}
+
+static void connect_locally(Socket *socket) {
+  long error = find_receiver(socket, &socket->local, &socket->remote) == NULL ? -ECONNREFUSED : bind_if_needed(socket);
+  if (error < 0) {
+    fail_connection(socket, -error);
+    return;
+  }
+  // Only now does the socket have the port that chooses among several listeners.
   Address source = source_for(socket, &socket->remote);
-  join(socket, queue_connection(listener, &socket->remote, &source));
-  announce(&socket->file, WRITABLE);
-  return 0;
+  Socket *listener = find_receiver(socket, &source, &socket->remote);
+  if (has_room_in_backlog(listener)) {
+    join(socket, queue_connection(listener, &socket->remote, &source));
+    announce(&socket->file, WRITABLE);
+    return;
+  }
+  socket->syn_timer = (Timer){.fire = repeat_syn, .owner = socket};
+  struct itimerspec delay = {.it_value = {.tv_sec = 1L << socket->syn_retries}};
+  set_timer(&socket->syn_timer, CLOCK_MONOTONIC, 0, delay, NULL);
 }
 
 static void begin_tcp(Socket *socket) {
+  socket->state = CONNECTING;
   socket->is_connect_unreported = true;
   socket->sent_at = socket->received_at = now;
-  if (is_loopback(&socket->remote)) {
-    long error = connect_locally(socket);
-    if (error < 0) fail_connection(socket, -error);
+  socket->syn_retries = 0;
+  if (is_loopback(&socket->remote) || is_loopback(&socket->local)) {
+    connect_locally(socket);
     return;
   }
-  socket->state = CONNECTING;
   attach_to_network(socket);
-  NOTIFY(NOTICE_CONNECT, socket->id, socket->remote.ip, socket->remote.port);
-  long port = await_result(ask_simulator());
-  if (!socket->is_bound) socket->local.port = port;
+  NOTIFY(NOTICE_CONNECT, socket->id, socket->remote.ip, socket->remote.port, socket->is_bound ? socket->local.port : 0);
+  socket->local.port = await_result(ask_simulator());
 }
 
-static long connect_tcp(Socket *socket, const Address *address) {
+static void forget_connection(Socket *socket) {
+  disconnect(socket);
+  if (!socket->is_bound) socket->local.port = 0;
+}
+
+long connect_tcp(Socket *socket, const Address *address, int flags) {
   bool is_first_call = socket->state == UNCONNECTED;
   if (is_first_call) {
     socket->remote = *address;
     begin_tcp(socket);
-    if (socket->file.flags & O_NONBLOCK) return -EINPROGRESS;
+    if ((socket->file.flags & O_NONBLOCK) || (flags & MSG_DONTWAIT)) return -EINPROGRESS;
   }
   if (!socket->is_connect_unreported) return -EISCONN;
-  Deadline deadline = deadline_of(socket->send_timeout);
+  Deadline deadline = deadline_of(socket->options.send_timeout);
   while (socket->state == CONNECTING) {
-    long error = await_file(&socket->file, 0, deadline);
+    long error = await_file(&socket->file, flags, deadline);
     if (error == -EAGAIN) return is_first_call ? -EINPROGRESS : -EALREADY;
     if (error < 0) return error;
   }
   socket->is_connect_unreported = false;
   if (socket->state == CONNECTED) return 0;
-  disconnect(socket);
-  if (!socket->is_bound) socket->local.port = 0;
+  forget_connection(socket);
   return socket->error != 0 ? take_error(socket) : -ECONNABORTED;
 }
 
-static long connect_datagrams(Socket *socket, const Address *address) {
-  if (socket->family == AF_UNIX && find_receiver(socket, address) == NULL) return -ECONNREFUSED;
-  socket->remote = *address;
-  socket->state = CONNECTED;
-  return bind_if_needed(socket);
+// A datagram socket keeps a port that was chosen for it, whereas Linux would choose another at the next send.
+static long dissolve(Socket *socket) {
+  if (socket->type == SOCK_DGRAM) {
+    socket->state = UNCONNECTED;
+    socket->peer = NULL;
+    return 0;
+  }
+  if (!is_internet(socket)) return -EINVAL;
+  if (socket->state == CONNECTED) socket->error = ECONNRESET;
+  struct linger linger = socket->options.linger;
+  socket->options.linger = (struct linger){.l_onoff = true};
+  forget_connection(socket);
+  socket->options.linger = linger;
+  buffer_free(&socket->received);
+  socket->is_send_buffer_full = socket->is_receive_buffer_full = false;
+  announce(&socket->file, ANY_EVENT);
+  return 0;
 }
 
 SYSCALL(connect, int descriptor, const struct sockaddr *given, socklen_t size) {
   Socket *socket;
   long error = use_socket(descriptor, &socket);
   if (error < 0) return error;
-  if (socket->type == SOCK_DGRAM && given != NULL && given->sa_family == AF_UNSPEC) {
-    socket->state = UNCONNECTED;
-    return 0;
-  }
+  if (size >= sizeof(sa_family_t) && given != NULL && given->sa_family == AF_UNSPEC) return dissolve(socket);
   Address address;
   error = read_destination(socket, given, size, &address);
   if (error < 0) return error;
-  if (socket->type == SOCK_DGRAM) return connect_datagrams(socket, &address);
-  if (is_internet(socket)) return connect_tcp(socket, &address);
-  if (socket->state != UNCONNECTED) return socket->state == LISTENING ? -EINVAL : -EISCONN;
-  socket->remote = address;
-  return connect_locally(socket);
-}
-
-SYSCALL(accept4, int descriptor, void *address, socklen_t *size, int flags) {
-  Socket *listener;
-  long error = use_socket(descriptor, &listener);
+  if (socket->family == AF_UNIX) return connect_unix(socket, &address);
+  if (socket->type == SOCK_STREAM) return connect_tcp(socket, &address, 0);
+  error = bind_if_needed(socket);
   if (error < 0) return error;
-  if (flags & ~(SOCK_NONBLOCK | SOCK_CLOEXEC)) return -EINVAL;
-  if (listener->type == SOCK_DGRAM) return -EOPNOTSUPP;
-  Deadline deadline = deadline_of(listener->receive_timeout);
-  while (listener->state == LISTENING && listener->received.size == 0) {
-    error = await_file(&listener->file, 0, deadline);
-    if (error < 0) return error;
-  }
-  if (listener->state != LISTENING) return -EINVAL;
-  Socket *socket = take_connection(listener);
-  socket->file.flags |= flags & SOCK_NONBLOCK;
-  write_address(socket, &socket->remote, address, size);
-  return install(&socket->file, flags);
-}
-
-SYSCALL(accept, int descriptor, void *address, socklen_t *size) {
-  return sys_accept4(descriptor, address, size, 0);
+  socket->remote = address;
+  socket->state = CONNECTED;
+  return 0;
 }
 
 static void shut_writing(Socket *socket) {
@@ -173,7 +162,8 @@ static void shut_writing(Socket *socket) {
 
 static void shut_reading(Socket *socket) {
   socket->is_read_shut = true;
-  if (socket->family != AF_UNIX || socket->peer == NULL) return;
+  announce_room(socket);
+  if (socket->family != AF_UNIX || socket->type == SOCK_DGRAM || socket->peer == NULL) return;
   socket->peer->is_write_shut = true;
   announce(&socket->peer->file, ANY_EVENT);
 }
@@ -183,6 +173,7 @@ SYSCALL(shutdown, int descriptor, unsigned how) {
   long error = use_socket(descriptor, &socket);
   if (error < 0) return error;
   if (how > SHUT_RDWR) return -EINVAL;
+  if (socket->family == AF_NETLINK) return -EOPNOTSUPP;
   if (socket->state == LISTENING || socket->state == CONNECTING) {
     if (how != SHUT_WR) disconnect(socket);
   } else {

@@ -36,10 +36,19 @@ static void accept_from_network(Socket *listener, int id, Address remote) {
 static void receive_datagram(Socket *socket, const Record *event) {
   struct iovec part = {(void *)event->bytes, event->size};
   Transfer transfer = {.parts = &part, .left = event->size};
-  deliver_datagram(socket, &(Address){.ip = event->values[1], .port = event->values[2]}, &transfer);
+  Address source = {.ip = event->values[1], .port = event->values[2]};
+  Address local = {.ip = is_loopback(&source) ? INADDR_LOOPBACK : settings.ip, .port = socket->local.port};
+  // The simulator names any socket on the port, except in the answers of netlink and of the name server.
+  if (is_internet(socket) && !is_loopback(&source)) socket = find_receiver(socket, &source, &local);
+  Envelope envelope = {.route = {.local_ip = local.ip, .hops = DEFAULT_HOPS}};
+  if (socket != NULL) deliver_datagram(socket, &source, &transfer, &envelope);
 }
 
 void handle_network_event(const Record *event) {
+  if (event->type == COMMAND_SOCKETS) {
+    list_sockets(add_notice(NOTICE_RESULT, VALUES(0), size_of_listing())->bytes);
+    return;
+  }
   const long *values = event->values;
   Socket *socket = *bucket_of(values[0]);
   while (socket != NULL && socket->id != values[0]) socket = socket->next_with_hash;
@@ -72,7 +81,11 @@ void handle_network_event(const Record *event) {
     receive_end(socket);
     break;
   case COMMAND_FAILED:
-    fail_connection(socket, values[1]);
+    if (socket->type == SOCK_DGRAM) {
+      refuse_datagram(socket);
+    } else {
+      fail_connection(socket, values[1]);
+    }
     break;
   }
 }

@@ -1,70 +1,23 @@
-// Socket options. Most only tune a real network, so they are kept for getsockopt and do nothing else.
+// setsockopt and getsockopt. The options that are plain numbers are in `option-table.c`.
 #include "sockets.h"
 #include <netinet/tcp.h>
 
-typedef struct {
-  int level, name, initial;
-} Option;
+#define MIN_RECEIVE_SIZE 2304U
+#define MIN_SEND_SIZE 4608U
+#define NAME_SIZE 16U
+#define LOOPBACK_MTU 65535
+#define ETHERNET_MTU 1500
 
-static const Option numbers[] = {
-    {SOL_SOCKET, SO_REUSEADDR, 0},
-    {SOL_SOCKET, SO_REUSEPORT, 0},
-    {SOL_SOCKET, SO_KEEPALIVE, 0},
-    {SOL_SOCKET, SO_BROADCAST, 0},
-    {SOL_SOCKET, SO_OOBINLINE, 0},
-    {SOL_SOCKET, SO_PRIORITY, 0},
-    {SOL_SOCKET, SO_INCOMING_NAPI_ID, 0},
-    {SOL_SOCKET, SO_SNDBUF, RECEIVE_BUFFER_SIZE},
-    {SOL_SOCKET, SO_RCVBUF, RECEIVE_BUFFER_SIZE},
-    {IPPROTO_TCP, TCP_NODELAY, 0},
-    {IPPROTO_TCP, TCP_CORK, 0},
-    {IPPROTO_TCP, TCP_QUICKACK, 1},
-    {IPPROTO_TCP, TCP_MAXSEG, 1448},
-    {IPPROTO_TCP, TCP_DEFER_ACCEPT, 0},
-    {IPPROTO_TCP, TCP_FASTOPEN, 0},
-    {IPPROTO_TCP, TCP_NOTSENT_LOWAT, 0},
-    {IPPROTO_TCP, TCP_KEEPIDLE, 7200},
-    {IPPROTO_TCP, TCP_KEEPINTVL, 75},
-    {IPPROTO_TCP, TCP_KEEPCNT, 9},
-    {IPPROTO_TCP, TCP_USER_TIMEOUT, 0},
-    {IPPROTO_IP, IP_TOS, 0},
-    {IPPROTO_IP, IP_TTL, 64},
-    {IPPROTO_IP, IP_FREEBIND, 0},
-    {IPPROTO_IP, IP_RECVTTL, 0},
-    {IPPROTO_IP, IP_RECVTOS, 0},
-    {IPPROTO_IP, IP_RECVERR, 0},
-    {IPPROTO_IP, IP_MTU_DISCOVER, IP_PMTUDISC_WANT},
-    {IPPROTO_IP, IP_MULTICAST_ALL, 1},
-    {IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, 0},
-    {IPPROTO_IPV6, IPV6_V6ONLY, 0},
-    {IPPROTO_IPV6, IPV6_TCLASS, 0},
-    {IPPROTO_IPV6, IPV6_RECVERR, 0},
-    {IPPROTO_IPV6, IPV6_MULTICAST_HOPS, 1},
-    {IPPROTO_IPV6, IPV6_MULTICAST_ALL, 1},
-};
-_Static_assert(COUNT_OF(numbers) <= MAX_OPTIONS, "a socket has no room for all options");
-
-static int index_of(int level, int name) {
-  for (size_t i = 0; i < COUNT_OF(numbers); i++) {
-    if (numbers[i].level == level && numbers[i].name == name) return i;
-  }
-  return -1;
-}
+// Tells the options of all levels apart in one `switch`.
+#define KEY(level, name) ((long)(level) << 32 | (uint32_t)(name))
 
 static long missing_option(int level, int name) {
   if (level == SOL_SOCKET) return missing("socket option", name, ENOPROTOOPT);
+  if (level == SOL_NETLINK) return missing("netlink option", name, ENOPROTOOPT);
   return missing(level == IPPROTO_TCP ? "TCP option" : "IP or UDP option", name, ENOPROTOOPT);
 }
 
-void set_default_options(Socket *socket) {
-  for (size_t i = 0; i < COUNT_OF(numbers); i++) socket->options[i] = numbers[i].initial;
-}
-
-int option_of(const Socket *socket, int level, int name) {
-  int index = index_of(level, name);
-  return index < 0 ? 0 : socket->options[index];
-}
-
+// Keep-alive has nothing to do on loopback, where no peer vanishes.
 void apply_keep_alive(const Socket *socket) {
   if (socket->id == 0 || socket->type != SOCK_STREAM || socket->state != CONNECTED) return;
   int idle = option_of(socket, SOL_SOCKET, SO_KEEPALIVE) ? option_of(socket, IPPROTO_TCP, TCP_KEEPIDLE) : 0;
@@ -72,36 +25,104 @@ void apply_keep_alive(const Socket *socket) {
   NOTIFY(NOTICE_KEEP_ALIVE, socket->id, idle, interval, count, option_of(socket, IPPROTO_TCP, TCP_USER_TIMEOUT));
 }
 
+void apply_udp_options(const Socket *socket, Envelope *envelope) {
+  if (!is_internet(socket) || socket->type != SOCK_DGRAM) return;
+  bool is_ipv6 = envelope->has_address ? envelope->address.is_ipv6 : socket->remote.is_ipv6;
+  int level = is_ipv6 ? IPPROTO_IPV6 : IPPROTO_IP;
+  envelope->route.hops = option_of(socket, level, is_ipv6 ? IPV6_UNICAST_HOPS : IP_TTL);
+  envelope->route.traffic_class = option_of(socket, level, is_ipv6 ? IPV6_TCLASS : IP_TOS);
+  envelope->segment_size = option_of(socket, IPPROTO_UDP, UDP_SEGMENT_SIZE);
+}
+
 static long check_level(const Socket *socket, int level) {
-  if (level != SOL_SOCKET && socket->family == AF_UNIX) return -EOPNOTSUPP;
-  if (level == IPPROTO_TCP && socket->type != SOCK_STREAM) return -ENOPROTOOPT;
-  return level == IPPROTO_IPV6 && socket->family != AF_INET6 ? -ENOPROTOOPT : 0;
+  if (level == SOL_SOCKET) return 0;
+  if (socket->family == AF_UNIX) return -EOPNOTSUPP;
+  if (socket->family == AF_NETLINK) return level == SOL_NETLINK ? 0 : -ENOPROTOOPT;
+  bool is_own =
+      level == IPPROTO_IP || level == socket->protocol || (level == IPPROTO_IPV6 && socket->family == AF_INET6);
+  return is_own ? 0 : -ENOPROTOOPT;
 }
 
 static long set_timeout(long *timeout, const struct timeval *value, socklen_t size) {
   if (size < sizeof *value) return -EINVAL;
   if (value->tv_usec < 0 || value->tv_usec >= SECOND / MICROSECOND) return -EDOM;
-  *timeout = from_timeval(*value);
+  // A negative time means not to wait.
+  *timeout = value->tv_sec < 0 ? 1 : from_timeval(*value);
   return 0;
+}
+
+// Linux doubles the size, to allow for its own overhead. The simulator's network has further buffers of a fixed size.
+static long set_buffer_size(size_t *buffer_size, unsigned wanted, unsigned lowest) {
+  *buffer_size = MAX(2 * MIN(wanted, BUFFER_SIZE), lowest);
+  return 0;
+}
+
+static bool is_name(const char *value, socklen_t size, const char *name) {
+  size_t length = strlen(name);
+  return size >= length && memcmp(value, name, length) == 0 && (size == length || value[length] == '\0');
+}
+
+// The network has no congestion, so the choice has no effect. These are the two that Linux allows by default.
+static long set_congestion_control(Socket *socket, const char *value, socklen_t size) {
+  if (!is_name(value, size, "reno") && !is_name(value, size, "cubic")) return -ENOENT;
+  socket->options.uses_reno = is_name(value, size, "reno");
+  return 0;
+}
+
+static long set_number(Socket *socket, int level, int name, int value) {
+  switch (KEY(level, name)) {
+  case KEY(SOL_SOCKET, SO_RCVBUF):
+    return set_buffer_size(&socket->options.receive_size, value, MIN_RECEIVE_SIZE);
+  case KEY(SOL_SOCKET, SO_SNDBUF):
+    return set_buffer_size(&socket->options.send_size, value, MIN_SEND_SIZE);
+  case KEY(SOL_SOCKET, SO_RCVLOWAT):
+    return value == 0 || value == 1 ? 0 : missing_option(level, name);
+  // A container lacks the capability for these.
+  case KEY(SOL_SOCKET, SO_RCVBUFFORCE):
+  case KEY(SOL_SOCKET, SO_SNDBUFFORCE):
+    return -EPERM;
+  case KEY(SOL_SOCKET, SO_DEBUG):
+    return value == 0 ? 0 : -EACCES;
+  case KEY(SOL_SOCKET, SO_TYPE):
+  case KEY(SOL_SOCKET, SO_ERROR):
+  case KEY(SOL_SOCKET, SO_SNDLOWAT):
+    return -ENOPROTOOPT;
+  case KEY(IPPROTO_IPV6, IPV6_V6ONLY):
+    if (socket->local.port != 0) return -EINVAL;
+    break;
+  }
+  if (!is_number_option(level, name)) return missing_option(level, name);
+  return set_number_option(socket, level, name, value);
 }
 
 SYSCALL(setsockopt, int descriptor, int level, int name, const void *value, socklen_t size) {
   Socket *socket;
   long error = use_socket(descriptor, &socket);
-  if (error == 0) error = check_level(socket, level);
+  if (error == 0) error = (int)size < 0 ? -EINVAL : check_level(socket, level);
   if (error < 0) return error;
-  if (level == SOL_SOCKET && name == SO_RCVTIMEO) return set_timeout(&socket->receive_timeout, value, size);
-  if (level == SOL_SOCKET && name == SO_SNDTIMEO) return set_timeout(&socket->send_timeout, value, size);
-  if (level == SOL_SOCKET && name == SO_LINGER) {
-    if (size < sizeof socket->linger) return -EINVAL;
-    socket->linger = *(struct linger *)value;
+  switch (KEY(level, name)) {
+  case KEY(SOL_SOCKET, SO_RCVTIMEO):
+    return set_timeout(&socket->options.receive_timeout, value, size);
+  case KEY(SOL_SOCKET, SO_SNDTIMEO):
+    return set_timeout(&socket->options.send_timeout, value, size);
+  case KEY(SOL_SOCKET, SO_LINGER):
+    // With a time above 0, `close` does not wait here. The data is delivered all the same.
+    if (size < sizeof(struct linger)) return -EINVAL;
+    socket->options.linger = *(struct linger *)value;
+    socket->options.linger.l_onoff = socket->options.linger.l_onoff != 0;
     return 0;
+  case KEY(IPPROTO_TCP, TCP_CONGESTION):
+    return set_congestion_control(socket, value, size);
+  case KEY(IPPROTO_TCP, TCP_ULP):
+    // As without the module for TLS in the kernel, which libraries only probe for.
+    return -ENOENT;
   }
-  int index = index_of(level, name);
-  if (index < 0) return missing_option(level, name);
-  if (size < sizeof(int)) return -EINVAL;
-  socket->options[index] = *(int *)value;
+  bool is_char = level == IPPROTO_IP && size > 0 && size < sizeof(int);
+  if (size < sizeof(int) && !is_char) return is_number_option(level, name) ? -EINVAL : missing_option(level, name);
+  error = set_number(socket, level, name, is_char ? *(uint8_t *)value : *(int *)value);
+  if (error < 0) return error;
   apply_keep_alive(socket);
+  if (socket->type == SOCK_STREAM && socket->state == CONNECTED) update_receive_window(socket);
   return 0;
 }
 
@@ -109,53 +130,90 @@ typedef union {
   int number;
   struct linger linger;
   struct timeval time;
+  struct ucred credentials;
+  char name[NAME_SIZE];
 } OptionValue;
 
-// Returns the size of an option of SOL_SOCKET that is not in the table, or 0.
-static socklen_t describe_socket(Socket *socket, int name, OptionValue *value) {
-  switch (name) {
-  case SO_LINGER:
-    value->linger = socket->linger;
-    return sizeof value->linger;
-  case SO_RCVTIMEO:
-  case SO_SNDTIMEO:
-    value->time = to_timeval(name == SO_RCVTIMEO ? socket->receive_timeout : socket->send_timeout);
-    return sizeof value->time;
-  case SO_ERROR:
-    value->number = -take_error(socket);
+// Returns the size of the value, or an error.
+static long get_number(Socket *socket, int level, int name, int *number) {
+  switch (KEY(level, name)) {
+  case KEY(SOL_SOCKET, SO_RCVBUF):
+    *number = socket->options.receive_size;
     break;
-  case SO_TYPE:
-    value->number = socket->type;
+  case KEY(SOL_SOCKET, SO_SNDBUF):
+    *number = socket->options.send_size;
     break;
-  case SO_DOMAIN:
-    value->number = socket->family;
+  case KEY(SOL_SOCKET, SO_RCVLOWAT):
+  case KEY(SOL_SOCKET, SO_SNDLOWAT):
+    *number = 1;
     break;
-  case SO_PROTOCOL:
-    if (is_internet(socket)) value->number = socket->type == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP;
+  case KEY(SOL_SOCKET, SO_DEBUG):
     break;
-  case SO_ACCEPTCONN:
-    value->number = socket->state == LISTENING;
+  case KEY(SOL_SOCKET, SO_ERROR):
+    *number = -take_error(socket);
+    break;
+  case KEY(SOL_SOCKET, SO_TYPE):
+    *number = socket->is_raw ? SOCK_RAW : socket->type;
+    break;
+  case KEY(SOL_SOCKET, SO_DOMAIN):
+    *number = socket->family;
+    break;
+  case KEY(SOL_SOCKET, SO_PROTOCOL):
+    *number = socket->protocol;
+    break;
+  case KEY(SOL_SOCKET, SO_ACCEPTCONN):
+    *number = socket->state == LISTENING;
+    break;
+  case KEY(IPPROTO_IP, IP_MTU):
+    if (socket->state != CONNECTED) return -ENOTCONN;
+    *number = is_own_ip(socket->remote.ip) ? LOOPBACK_MTU : ETHERNET_MTU;
     break;
   default:
-    return 0;
+    if (!is_number_option(level, name)) return missing_option(level, name);
+    *number = option_of(socket, level, name);
   }
-  return sizeof value->number;
+  return sizeof *number;
+}
+
+static long get_value(Socket *socket, int level, int name, OptionValue *value) {
+  switch (KEY(level, name)) {
+  case KEY(SOL_SOCKET, SO_LINGER):
+    value->linger = socket->options.linger;
+    return sizeof value->linger;
+  case KEY(SOL_SOCKET, SO_RCVTIMEO):
+  case KEY(SOL_SOCKET, SO_SNDTIMEO):
+    value->time = to_timeval(name == SO_RCVTIMEO ? socket->options.receive_timeout : socket->options.send_timeout);
+    return sizeof value->time;
+  case KEY(SOL_SOCKET, SO_PEERCRED):
+    value->credentials = socket->peer_credentials;
+    return sizeof value->credentials;
+  case KEY(SOL_SOCKET, SO_PEERSEC):
+    // As without a security module.
+    return -ENOPROTOOPT;
+  case KEY(IPPROTO_IP, IP_OPTIONS):
+    // No packet has any.
+    return 0;
+  case KEY(IPPROTO_TCP, TCP_CONGESTION):
+    memcpy(value->name, socket->options.uses_reno ? "reno" : "cubic", sizeof "reno");
+    return sizeof value->name;
+  default:
+    return get_number(socket, level, name, &value->number);
+  }
 }
 
 SYSCALL(getsockopt, int descriptor, int level, int name, void *to, socklen_t *size) {
   Socket *socket;
   long error = use_socket(descriptor, &socket);
   if (error < 0) return error;
-  if (check_level(socket, level) < 0) return -EOPNOTSUPP;
+  if (check_level(socket, level) < 0) return socket->family == AF_INET6 ? -ENOPROTOOPT : -EOPNOTSUPP;
   if ((int)*size < 0) return -EINVAL;
   if (level == IPPROTO_TCP && name == TCP_INFO) {
     describe_tcp(socket, to, size);
     return 0;
   }
-  OptionValue value = {.number = option_of(socket, level, name)};
-  socklen_t length = index_of(level, name) >= 0 ? sizeof value.number : 0;
-  if (length == 0 && level == SOL_SOCKET) length = describe_socket(socket, name, &value);
-  if (length == 0) return missing_option(level, name);
+  OptionValue value = {.name = ""};
+  long length = get_value(socket, level, name, &value);
+  if (length < 0) return length;
   *size = MIN(*size, length);
   memcpy(to, &value, *size);
   return 0;

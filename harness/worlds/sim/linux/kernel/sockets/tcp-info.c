@@ -10,15 +10,13 @@
 #define ROUND_TRIP_MICROSECONDS 500
 #define WINDOW 64088
 
-// netinet/tcp.h has these names, but cannot be included together with linux/tcp.h, and lacks the newer fields.
-enum { ESTABLISHED = 1, SYN_SENT = 2, FIN_WAIT2 = 5, CLOSE = 7, CLOSE_WAIT = 8, LISTEN = 10 };
-
-static int state_of(const Socket *socket) {
-  if (socket->state == LISTENING) return LISTEN;
-  if (socket->state == CONNECTING) return SYN_SENT;
-  if (socket->state != CONNECTED) return CLOSE;
-  if (socket->has_peer_ended) return socket->is_write_shut ? CLOSE : CLOSE_WAIT;
-  return socket->is_write_shut ? FIN_WAIT2 : ESTABLISHED;
+int tcp_state_of(const Socket *socket) {
+  if (socket->state == LISTENING) return STATE_LISTEN;
+  if (socket->state == CONNECTING) return STATE_SYN_SENT;
+  if (socket->state != CONNECTED) return STATE_CLOSE;
+  if (socket->protocol != IPPROTO_TCP) return STATE_ESTABLISHED;
+  if (socket->has_peer_ended) return socket->is_write_shut ? STATE_CLOSE : STATE_CLOSE_WAIT;
+  return socket->is_write_shut ? STATE_FIN_WAIT2 : STATE_ESTABLISHED;
 }
 
 static void describe_connection(const Socket *socket, struct tcp_info *info) {
@@ -41,7 +39,7 @@ static void describe_connection(const Socket *socket, struct tcp_info *info) {
 
 void describe_tcp(const Socket *socket, void *to, socklen_t *size) {
   struct tcp_info info = {
-      .tcpi_state = state_of(socket),
+      .tcpi_state = tcp_state_of(socket),
       .tcpi_snd_cwnd = 10,
       .tcpi_reordering = 3,
       .tcpi_pacing_rate = ~0ULL,
@@ -49,7 +47,7 @@ void describe_tcp(const Socket *socket, void *to, socklen_t *size) {
   };
   if (socket->state == LISTENING) {
     // For a listener, Linux reuses these two fields.
-    info.tcpi_unacked = socket->received.size / sizeof(Socket *);
+    info.tcpi_unacked = socket->queued;
     info.tcpi_sacked = socket->backlog;
   } else {
     info.tcpi_rto = SECOND / MICROSECOND;
