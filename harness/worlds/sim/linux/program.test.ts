@@ -26,6 +26,12 @@ describe.skipIf(lacksLinux('simulated Linux programs'))('a Linux program', { tim
     expect(await outputOf(2)).not.toEqual(first);
   });
 
+  test('is not preempted in a loop that ends by itself, which would depend on real time', async () => {
+    const lines: string[] = [];
+    await runCase(['count_in_memory'], { logCall: (line) => lines.push(line) });
+    expect(lines.filter((line) => /preempted|exited/.test(line))).toEqual([expect.stringContaining('exited with 0')]);
+  });
+
   test.each([
     ['kill', 1000, []],
     ['powerCut', 1000, ['unsynced', 'mapped', 'range']],

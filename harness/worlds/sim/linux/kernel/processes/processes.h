@@ -155,11 +155,15 @@ void await_events(void);
 
 // spins.c
 typedef enum { SPIN_STEP_AGAIN, SPIN_PREEMPT, SPIN_NOT_FOUND } SpinStep;
+// Hashes of the general and vector registers, and of the general ones with the flags.
+typedef struct {
+  uint64_t registers, rank;
+} SpinState;
 void start_spin_timer(void);
 // Called at each tick of that timer. Returns whether to single-step the thread.
 bool suspects_spin(void);
-// Called after each step, with a hash of the registers.
-SpinStep follow_spin(uint64_t state);
+// Called after each step.
+SpinStep follow_spin(SpinState state);
 void preempt_spinner(void);
 
 // spaces.c

@@ -1,7 +1,9 @@
 // Preempts a thread that waits for another one in a loop without system calls, as Go's garbage collector does.
 //
-// A real timer notices such a thread, but at a random instruction. So the thread is single-stepped until its registers
-// repeat, and then stopped in the state with the lowest hash. That state depends only on the loop.
+// A real timer notices such a thread, but at a random instruction. So the thread is single-stepped, and stopped only
+// if it can never leave its loop: every register must repeat at every instruction, for several rounds. A single state
+// that comes again proves nothing, because an interpreter has its counters in memory. The thread is then stopped in
+// the state with the lowest hash, which depends only on the loop.
 #include "processes.h"
 
 #define TICK (10 * MILLISECOND)
@@ -9,17 +11,26 @@
 #define MAX_CPU_TIME (10 * SECOND)
 #define MAX_SPINS 100
 
-#define MAX_LOOP_LENGTH 1500
+#define MAX_LOOP_LENGTH 1500U
+// A step takes microseconds, so a short computation is only examined for a short loop.
+#define LOOP_LENGTH_PER_TICK 32
+#define ROUNDS 4U
+#define MIN_STEPS 64U
+#define MAX_STEPS (ROUNDS * MAX_LOOP_LENGTH)
 #define FIRST_PAUSE (5 * MILLISECOND)
 #define PAUSE_DOUBLINGS 4U
 
 static unsigned long calls_at_last_tick;
 static long silent_ticks;
 
+static unsigned longest_loop;
+
 static struct {
-  unsigned steps;
-  uint64_t first, lowest;
-  bool has_repeated;
+  unsigned count;
+  SpinState states[MAX_STEPS];
+  // For each step, how many of the last states equal the first ones, as in the search of Knuth, Morris and Pratt.
+  unsigned overlaps[MAX_STEPS];
+  const SpinState *stop;
 } loop;
 
 void start_spin_timer(void) {
@@ -31,23 +42,60 @@ bool suspects_spin(void) {
   silent_ticks = call_count == calls_at_last_tick ? silent_ticks + 1 : 0;
   calls_at_last_tick = call_count;
   if (silent_ticks * TICK >= MAX_CPU_TIME) halt(HALT_SPINS, 0);
-  loop.steps = 0;
+  loop.count = 0;
+  loop.stop = NULL;
   // Stepping is slow, so a long computation is examined less and less often.
   bool is_power_of_two = (silent_ticks & (silent_ticks - 1)) == 0;
   return silent_ticks >= 2 && is_power_of_two;
 }
 
-SpinStep follow_spin(uint64_t state) {
-  if (loop.steps++ == 0) {
-    loop.first = loop.lowest = state;
-    loop.has_repeated = false;
-    return SPIN_STEP_AGAIN;
+// Returns the shortest period of the registers so far.
+static unsigned add_step(SpinState state) {
+  ASSERT(loop.count < MAX_STEPS);
+  unsigned overlap = loop.count == 0 ? 0 : loop.overlaps[loop.count - 1];
+  while (overlap > 0 && loop.states[overlap].registers != state.registers) overlap = loop.overlaps[overlap - 1];
+  if (loop.count > 0 && loop.states[overlap].registers == state.registers) overlap++;
+  loop.states[loop.count] = state;
+  loop.overlaps[loop.count++] = overlap;
+  return loop.count - overlap;
+}
+
+// A counter that is never loaded into a register still shows in the flags.
+static bool do_flags_repeat(unsigned period) {
+  for (unsigned i = period; i < loop.count; i++) {
+    if (loop.states[i].rank != loop.states[i - period].rank) return false;
   }
-  if (state == loop.first) loop.has_repeated = true;
-  if (loop.has_repeated && state == loop.lowest) return SPIN_PREEMPT;
-  loop.lowest = MIN(loop.lowest, state);
-  unsigned rounds = loop.has_repeated ? 2 : 1;
-  return loop.steps < rounds * MAX_LOOP_LENGTH ? SPIN_STEP_AGAIN : SPIN_NOT_FOUND;
+  return true;
+}
+
+static bool is_unique(const SpinState *state, unsigned period) {
+  for (const SpinState *other = loop.states; other < loop.states + period; other++) {
+    if (other != state && other->rank == state->rank) return false;
+  }
+  return true;
+}
+
+static const SpinState *choose_stop(unsigned period) {
+  const SpinState *lowest = NULL;
+  for (const SpinState *state = loop.states; state < loop.states + period; state++) {
+    if ((lowest == NULL || state->rank < lowest->rank) && is_unique(state, period)) lowest = state;
+  }
+  return lowest;
+}
+
+SpinStep follow_spin(SpinState state) {
+  if (loop.stop != NULL) {
+    if (state.rank == loop.stop->rank) return SPIN_PREEMPT;
+    return loop.count-- > 0 ? SPIN_STEP_AGAIN : SPIN_NOT_FOUND;
+  }
+  unsigned period = add_step(state);
+  unsigned limit = MIN(MAX(silent_ticks * LOOP_LENGTH_PER_TICK, longest_loop), MAX_LOOP_LENGTH);
+  if (period > limit) return SPIN_NOT_FOUND;
+  if (loop.count < MAX(ROUNDS * period, MIN_STEPS)) return SPIN_STEP_AGAIN;
+  if (do_flags_repeat(period)) loop.stop = choose_stop(period);
+  if (loop.stop == NULL) return SPIN_NOT_FOUND;
+  longest_loop = MAX(longest_loop, period);
+  return SPIN_STEP_AGAIN;
 }
 
 void preempt_spinner(void) {

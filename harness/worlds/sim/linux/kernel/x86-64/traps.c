@@ -6,6 +6,9 @@
 
 #define SIGNAL_STACK_SIZE (64 << 10)
 #define HAS_RESTORER 0x04000000
+// The registers of x87 and SSE in the format of XSAVE.
+#define FIRST_VECTOR 32
+#define VECTORS_END 416
 
 static siginfo_t fault;
 
@@ -26,10 +29,17 @@ static void divert(Registers *registers, void (*function)(void)) {
   enter_kernel(registers, function);
 }
 
-static void on_step(Registers *registers) {
-  uint64_t state = registers->flags & PROGRAM_FLAGS;
-  const unsigned long *values = (unsigned long *)registers;
-  for (size_t i = 0; i < offsetof(Registers, flags) / sizeof *values; i++) state = mix_bits(state ^ values[i]);
+static uint64_t hash_words(uint64_t hash, const void *words, size_t size) {
+  for (size_t i = 0; i < size / sizeof hash; i++) hash = mix_bits(hash ^ ((const uint64_t *)words)[i]);
+  return hash;
+}
+
+static void on_step(Registers *registers, const uint8_t *vectors) {
+  uint64_t of_vectors = hash_words(0, vectors + FIRST_VECTOR, VECTORS_END - FIRST_VECTOR);
+  SpinState state = {
+      .registers = hash_words(of_vectors, registers, offsetof(Registers, flags)),
+      .rank = hash_words(registers->flags & PROGRAM_FLAGS, registers, offsetof(Registers, flags)),
+  };
   SpinStep step = follow_spin(state);
   if (step == SPIN_STEP_AGAIN) registers->flags |= TRAP_FLAG;
   if (step == SPIN_PREEMPT) divert(registers, preempt_spinner);
@@ -44,7 +54,7 @@ static void on_signal(int number, siginfo_t *info, ucontext_t *context) {
   }
   registers->flags &= ~TRAP_FLAG;
   if (number == SIGTRAP && info->si_code == TRAP_TRACE) {
-    if (!is_in_kernel) on_step(registers);
+    if (!is_in_kernel) on_step(registers, (uint8_t *)context->uc_mcontext.fpregs);
   } else if (registers->rip == (unsigned long)copy_instruction) {
     registers->rip = (unsigned long)copy_failed;
   } else if (is_in_kernel) {

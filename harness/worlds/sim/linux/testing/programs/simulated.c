@@ -58,6 +58,18 @@ CASE(spin) {
   while (!is_released) continue;
 }
 
+// The registers are the same at the end of each round, but the loops end by themselves.
+CASE(count_in_memory) {
+  static unsigned left;
+  left = 100000000;
+  __asm__ volatile("1: decl %0; jnz 1b" : "+m"(left));
+  left = 100000000;
+  __asm__ volatile("1: mov %0, %%eax; dec %%eax; mov %%eax, %0; mov $0, %%eax; jz 2f; xor %%eax, %%eax; jmp 1b; 2:"
+                   : "+m"(left)
+                   :
+                   : "eax");
+}
+
 CASE(count_for_ever) {
   for (;;) is_released++;
 }
