@@ -6,6 +6,7 @@
 import type { Nanos } from '#harness/core/model/types';
 import type { Random } from '#harness/core/util/random';
 import { createFileContent, type FileContent } from './file-content.ts';
+import { Names } from './names.ts';
 
 export interface File {
   readonly content: FileContent;
@@ -16,13 +17,15 @@ export interface File {
 type Change =
   | { readonly kind: 'create'; readonly name: string; readonly file: File }
   | { readonly kind: 'rename'; readonly from: string; readonly to: string; readonly isFolder: boolean }
-  | { readonly kind: 'remove'; readonly name: string };
+  | { readonly kind: 'exchange'; readonly one: string; readonly other: string }
+  | { readonly kind: 'remove'; readonly name: string }
+  | { readonly kind: 'elsewhere'; undo(): void };
 
 export type Directory = ReturnType<typeof createDirectory>;
 
 export function createDirectory() {
-  let cached = new Map<string, File>();
-  const durable = new Map<string, File>();
+  let cached = new Names<File>();
+  let durable = new Names<File>();
   let pending: Change[] = [];
   /** The files that have ever had a second name. */
   const linked = new WeakSet<FileContent>();
@@ -45,9 +48,10 @@ export function createDirectory() {
     origin += count;
   };
   const rollBack = (): void => {
+    for (const entry of pending.toReversed()) if (entry.kind === 'elsewhere') entry.undo();
     origin += pending.length;
     pending = [];
-    cached = new Map(durable);
+    cached = new Names(durable);
   };
 
   return {
@@ -79,6 +83,13 @@ export function createDirectory() {
       get(name);
       change({ kind: 'remove', name });
     },
+    exchange(one: string, other: string): void {
+      change({ kind: 'exchange', one, other });
+    },
+    journal(undo: () => void): void {
+      change({ kind: 'elsewhere', undo });
+    },
+    namesIn: (folder: string): string[] => cached.in(folder),
     list: (): string[] => [...cached.keys()].sort(),
     files: (): ReadonlySet<File> => new Set(cached.values()),
     /** Also those that a power loss could bring back. */
@@ -97,32 +108,45 @@ export function createDirectory() {
     },
     /** Deletes all files and returns their number. */
     wipe(): number {
-      const count = cached.size;
-      durable.clear();
+      const count = [...cached.keys()].length;
+      durable = new Names();
       rollBack();
       return count;
     },
   };
 }
 
-function apply(names: Map<string, File>, change: Change): void {
+/** No file has this name. */
+const aside = '\0';
+
+function apply(names: Names<File>, change: Change): void {
   switch (change.kind) {
     case 'create':
       names.set(change.name, change.file);
       break;
-    case 'rename': {
-      const { from, to, isFolder } = change;
-      const inside = isFolder ? [...names.keys()].filter((name) => name.startsWith(`${from}/`)) : [];
-      for (const name of [from, ...inside]) {
-        const file = names.get(name);
-        if (file === undefined || from === to) continue;
-        names.delete(name);
-        names.set(to + name.slice(from.length), file);
-      }
+    case 'rename':
+      move(names, change.from, change.to, change.isFolder);
       break;
-    }
+    case 'exchange':
+      move(names, change.one, aside, true);
+      move(names, change.other, change.one, true);
+      move(names, aside, change.other, true);
+      break;
     case 'remove':
       names.delete(change.name);
       break;
+    case 'elsewhere':
+      break;
+  }
+}
+
+function move(names: Names<File>, from: string, to: string, isFolder: boolean): void {
+  const prefix = `${from}/`;
+  const inside = isFolder ? [...names.keys()].filter((name) => name.startsWith(prefix)) : [];
+  for (const name of [from, ...inside]) {
+    const file = names.get(name);
+    if (file === undefined || from === to) continue;
+    names.delete(name);
+    names.set(to + name.slice(from.length), file);
   }
 }

@@ -16,12 +16,12 @@ import type { DiskOptions } from '../options.ts';
 import type { Scheduler } from '../scheduler.ts';
 import { createDirectory, type Directory, type File } from './directory.ts';
 import { refusalOf, type SyncFailure, syncDelayOf, syncFailureOf } from './disk-faults.ts';
-import type { FileContent } from './file-content.ts';
+import type { ByteRange, FileContent } from './file-content.ts';
 
 /** A `Disk` with fault injection. A sync that is interrupted by a power loss never calls back. */
 export interface SimDisk extends Disk {
-  /** Both sync methods also return their completion time. */
-  sync(file: string, done: (error?: Error) => void): Nanos;
+  /** Both sync methods also return their completion time. Without a range, the whole file is synced. */
+  sync(file: string, done: (error?: Error) => void, range?: ByteRange): Nanos;
   syncDirectory(done: (error?: Error) => void): Nanos;
   /** The file's length in bytes, or 0 if it does not exist. */
   lengthOf(file: string): number;
@@ -30,13 +30,21 @@ export interface SimDisk extends Disk {
   /** Makes all changes to the directory durable immediately. */
   settleDirectory(): void;
   /** A sync that takes no time, for a process that blocks on it. Without a file, it syncs the directory. */
-  syncNow(file?: string): Error | undefined;
+  syncNow(file?: string, range?: ByteRange): Error | undefined;
   /** The file's contents, which keep their identity across renames and restarts. Writing to them bypasses faults. */
   find(file: string): FileContent | undefined;
   /** All files that take memory, including removed ones that a power loss could bring back. Some are listed twice. */
   contents(): readonly FileContent[];
   /** With `isFolder`, all names that begin with `from/` move too, in one step. */
   rename(from: string, to: string, isFolder?: boolean): void;
+  /** Swaps two names, with all that begin with them, in one step. */
+  exchange(one: string, other: string): void;
+  /** Removes a name whatever the faults, as the file system does with a file that is no longer in use. */
+  discard(file: string): void;
+  /** Adds a change that is kept elsewhere to the directory's journal. A power loss may call `undo`. */
+  journal(undo: () => void): void;
+  /** The names that are directly in a folder, unsorted. */
+  namesIn(folder: string): readonly string[];
   /** Gives a file a further name: a hard link. */
   link(from: string, to: string): void;
   /** All names of a file, or undefined if it has never had a hard link. */
@@ -68,6 +76,7 @@ export interface PowerLoss {
 interface PendingSync {
   readonly file: File;
   readonly mark: number;
+  readonly range: ByteRange | undefined;
   /** The disk's epoch when the sync started. */
   readonly epoch: number;
   readonly done: (error?: Error) => void;
@@ -85,10 +94,10 @@ export function createDisk(scheduler: Scheduler, random: Random, options: DiskOp
   let epoch = 0;
   let corruptions = 0;
 
-  const flush = (file: File, mark: number): Error | undefined => {
+  const flush = (file: File, mark: number, range?: ByteRange): Error | undefined => {
     const failure = syncFailure();
-    if (failure === undefined) file.content.settle(mark);
-    else if (failure.discardsData) file.content.abandon(mark);
+    if (failure === undefined) file.content.settle(mark, range);
+    else if (failure.discardsData) file.content.abandon(mark, range);
     return failure?.error;
   };
   const flushDirectory = (mark: number): Error | undefined => {
@@ -98,7 +107,7 @@ export function createDisk(scheduler: Scheduler, random: Random, options: DiskOp
   };
   /** A sync is subject to the faults that are active when it completes, so no error is reported after a heal. */
   const complete = (sync: PendingSync): void => {
-    if (sync.epoch === epoch) sync.done(flush(sync.file, sync.mark));
+    if (sync.epoch === epoch) sync.done(flush(sync.file, sync.mark, sync.range));
   };
 
   return {
@@ -121,6 +130,13 @@ export function createDisk(scheduler: Scheduler, random: Random, options: DiskOp
       check('growth', 'rename', from);
       directory.rename(from, to, isFolder);
     },
+    exchange(one, other) {
+      check('changes', 'rename', one);
+      directory.exchange(one, other);
+    },
+    discard: directory.remove,
+    journal: directory.journal,
+    namesIn: directory.namesIn,
     link(from, to) {
       check('changes', 'link', to);
       check('growth', 'link', to);
@@ -132,14 +148,14 @@ export function createDisk(scheduler: Scheduler, random: Random, options: DiskOp
       directory.remove(name);
     },
     list: directory.list,
-    sync(name, done) {
+    sync(name, done, range) {
       const file = directory.find(name);
       if (file === undefined) {
         scheduler.at(scheduler.now, done, new Error(`there is no file ${name}`));
         return scheduler.now;
       }
       file.lastSync = Math.max(file.lastSync, scheduler.now + draw(median) + syncDelay());
-      scheduler.at(file.lastSync, complete, { file, mark: file.content.mark(), epoch, done });
+      scheduler.at(file.lastSync, complete, { file, mark: file.content.mark(), range, epoch, done });
       return file.lastSync;
     },
     syncDirectory(done) {
@@ -157,10 +173,10 @@ export function createDisk(scheduler: Scheduler, random: Random, options: DiskOp
       content.settle(content.mark());
     },
     settleDirectory: () => directory.settle(directory.mark()),
-    syncNow(name) {
+    syncNow(name, range) {
       if (name === undefined) return flushDirectory(directory.mark());
       const file = directory.get(name);
-      return flush(file, file.content.mark());
+      return flush(file, file.content.mark(), range);
     },
     find: (name) => directory.find(name)?.content,
     contents: directory.contents,
@@ -209,9 +225,9 @@ function createFaultChecks(faults: readonly DiskFault[], directory: Directory, r
   const checkWrite = (name: string, bytes: Uint8Array, at?: number): void => {
     check('changes', 'write', name);
     if (!faults.some((fault) => refusalOf(fault)?.what === 'growth')) return;
-    const length = directory.find(name)?.content.length() ?? 0;
-    const offset = at ?? length;
-    const overwritten = Math.min(bytes.length, Math.max(0, length - offset));
+    const content = directory.find(name)?.content;
+    const offset = at ?? content?.length() ?? 0;
+    const overwritten = Math.min(bytes.length, Math.max(0, (content?.allocated() ?? 0) - offset));
     if (overwritten === bytes.length) return;
     const written = overwritten + (freeSpace.chance(0.5) ? freeSpace.int(0, bytes.length - overwritten - 1) : 0);
     if (written > 0) directory.open(name).content.write(offset, bytes.subarray(0, written));
