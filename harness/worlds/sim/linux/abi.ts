@@ -35,6 +35,7 @@ export const FileType = {
   pipe: 0o010000,
   device: 0o020000,
   folder: 0o040000,
+  blockDevice: 0o060000,
   file: 0o100000,
   link: 0o120000,
   socket: 0o140000,
@@ -43,6 +44,7 @@ export const FileType = {
 export const permissionBits = 0o7777;
 export const typeOf = ({ mode }: { readonly mode: number }): number => mode & ~permissionBits;
 export const isFolder = (entry: { readonly mode: number }): boolean => typeOf(entry) === FileType.folder;
+export const isPipe = (entry: { readonly mode: number }): boolean => typeOf(entry) === FileType.pipe;
 export const isFile = (entry: { readonly mode: number }): boolean => typeOf(entry) === FileType.file;
 
 /** The flags of the calls whose names end in `at`. */
@@ -52,6 +54,8 @@ export const At = {
   removeFolder: 0x200,
   follow: 0x400,
   emptyPath: 0x1000,
+  /** Also those that concern automounts, remote files and real user IDs, which have no effect here. */
+  all: 0x7f00,
 } as const;
 
 export const Protection = { none: 0, read: 1, write: 2, execute: 4 } as const;
@@ -73,12 +77,19 @@ export function struct<Name extends string>(
     const bytes = Buffer.alloc(size);
     for (const [name, [offset, width]] of entries) {
       const value = values[name] ?? 0;
-      if (width === 'time') bytes.set(longs(BigInt(value) / second, BigInt(value) % second), offset);
+      if (width === 'time') writeTime(bytes, BigInt(value), offset);
       else if (width === 8) bytes.writeBigInt64LE(BigInt(value), offset);
       else bytes.writeUIntLE(Number(value) >>> 0, offset, width);
     }
     return bytes;
   };
+}
+
+function writeTime(bytes: Buffer, time: bigint, offset: number): void {
+  // The fraction of a time before 1970 is positive too.
+  const fraction = ((time % second) + second) % second;
+  bytes.writeBigInt64LE((time - fraction) / second, offset);
+  bytes.writeBigInt64LE(fraction, offset + 8);
 }
 
 export const longs = (...values: readonly (number | bigint)[]): Uint8Array =>

@@ -1,13 +1,16 @@
 /** Keeps track of what a program has asked for and the simulator lacks, so that no failure is blamed on the program for it. */
+import { seconds } from '#harness/core/model/define';
 import { SimulationRefusal } from '#harness/core/util/errors';
 import type { Machine } from '../programs/machine.ts';
 import { useContainers } from './halts.ts';
 
+/** A program that needs io_uring gives up at once. One that exits later has only probed for it. */
+const timeToGiveUp = seconds(1);
+
 export class Gaps {
   private readonly machine: Machine;
   private readonly ignored: readonly string[];
-  private readonly absentFiles = new Set<string>();
-  private wantedRing = false;
+  private askedForRingAt = Number.NEGATIVE_INFINITY;
 
   /** @param ignored the calls and files without which the user says the program works */
   constructor(machine: Machine, ignored: readonly string[]) {
@@ -19,26 +22,19 @@ export class Gaps {
     this.note(name, `the system call \`${name}\`${detail === undefined ? '' : ` with ${detail}`}`);
   }
 
-  /**
-   * Remembers a missing file in `/proc` or `/sys`. It counts as a gap only if the program prints its path, because
-   * every runtime looks for such files that it can do without.
-   */
-  absentSystemFile(path: string): void {
-    this.absentFiles.add(path);
+  missingFile(path: string): void {
+    this.note(path, `the file \`${path}\``);
   }
 
-  printed(text: string): void {
-    if (!text.includes('/proc/') && !text.includes('/sys/')) return;
-    for (const path of this.absentFiles) if (text.includes(path)) this.note(path, `the file \`${path}\``);
+  /** That is no gap, because the call fails in Docker too, unless the container has a seccomp profile of its own. */
+  askedForRing(): void {
+    if (!this.ignored.includes('io_uring_setup')) this.askedForRingAt = this.machine.clock.monotonic();
   }
 
-  /**
-   * Refuses the simulation if the program asked for io_uring in its first start. Call it when the program exits with an
-   * error: many programs only probe for io_uring, so the request alone does not show that they need it.
-   */
+  /** Refuses the simulation if the program needs io_uring. Call it when the program exits with an error. */
   failed(): void {
     const { machine } = this;
-    if (!this.wantedRing || machine.incarnation > 1) return;
+    if (machine.incarnation > 1 || machine.clock.monotonic() - this.askedForRingAt > timeToGiveUp) return;
     machine.refuse(
       new SimulationRefusal(
         `${machine.id} called \`io_uring_setup\`, which cannot be simulated, and exited without it.`,
@@ -48,11 +44,7 @@ export class Gaps {
   }
 
   private note(name: string, what: string): void {
-    if (this.ignored.includes(name)) {
-      this.machine.substitute(`${what} was not available`);
-      return;
-    }
-    this.wantedRing ||= name === 'io_uring_setup';
-    this.machine.lack(what);
+    if (this.ignored.includes(name)) this.machine.substitute(`${what} was not available`);
+    else this.machine.lack(what);
   }
 }

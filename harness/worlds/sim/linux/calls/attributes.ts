@@ -1,8 +1,9 @@
 /** Changes the permissions, owners and times of files. */
-import { At, Errno, Missing, permissionBits, second, typeOf } from '../abi.ts';
+import { At, Errno, permissionBits, second, typeOf } from '../abi.ts';
 import type { Inode } from '../files/inode.ts';
 import { existing } from '../files/lookup.ts';
 import type { Call, Handlers, Reply } from './call.ts';
+import { extendedAttributeCalls } from './extended-attributes.ts';
 
 const unchanged = -1;
 const timeNow = (1n << 30n) - 1n;
@@ -19,32 +20,23 @@ export const attributeCalls: Handlers = {
   fchownat: (call) => setOwner(call, call.inodeAt(0, call.int(4)), call.int(2), call.int(3)),
   utimensat: (call) => setTimes(call, call.inodeAt(0, call.long(1) === 0 ? At.emptyPath : call.int(3)), 2, 1n),
   utimes: (call) => setTimes(call, existing(call.place(0, true)), 1, 1000n),
+  futimesat: (call) => setTimes(call, call.inodeAt(0, call.long(1) === 0 ? At.emptyPath : 0), 2, 1000n),
+  utime(call) {
+    const inode = existing(call.place(0, true));
+    if (call.long(1) === 0) return setTimes(call, inode, 1, 1n);
+    const times = call.bytes(1, 16);
+    return change(call, inode, {
+      accessed: times.readBigInt64LE(0) * second,
+      modified: times.readBigInt64LE(8) * second,
+    });
+  },
   umask(call) {
     const previous = call.process.umask;
     call.process.umask = call.int(0) & 0o777;
     return previous;
   },
-  // No file has extended attributes, since setting one is not simulated.
-  getxattr: noAttribute,
-  lgetxattr: noAttribute,
-  fgetxattr: noAttribute,
-  removexattr: noAttribute,
-  fremovexattr: noAttribute,
-  listxattr: () => 0,
-  llistxattr: () => 0,
-  flistxattr: () => 0,
-  setxattr: setAttribute,
-  fsetxattr: setAttribute,
+  ...extendedAttributeCalls,
 };
-
-function noAttribute(): never {
-  throw new Errno('ENODATA');
-}
-
-/** `cp` and `sed` copy permissions as an access control list, and use `chmod` if the file system has none. */
-function setAttribute(call: Call): never {
-  throw call.text(1).startsWith('system.posix_acl') ? new Errno('EOPNOTSUPP') : new Missing('EOPNOTSUPP');
-}
 
 function change({ system: { tree } }: Call, inode: Inode, attributes: Partial<Inode>): Reply {
   tree.requireWritable(inode.lastPath);
@@ -52,11 +44,17 @@ function change({ system: { tree } }: Call, inode: Inode, attributes: Partial<In
   return 0;
 }
 
-const setMode = (call: Call, inode: Inode, mode: number): Reply =>
-  change(call, inode, { mode: typeOf(inode) | (mode & permissionBits) });
+function setMode(call: Call, inode: Inode, mode: number): Reply {
+  if (inode.target !== undefined) throw new Errno('EOPNOTSUPP');
+  return change(call, inode, { mode: typeOf(inode) | (mode & permissionBits) });
+}
 
+/** The set-ID bits of a file have no effect on `exec`, so they are not cleared. */
 const setOwner = (call: Call, inode: Inode, uid: number, gid: number): Reply =>
-  change(call, inode, { uid: uid === unchanged ? inode.uid : uid, gid: gid === unchanged ? inode.gid : gid });
+  change(call, inode, {
+    uid: uid === unchanged ? inode.uid : uid >>> 0,
+    gid: gid === unchanged ? inode.gid : gid >>> 0,
+  });
 
 /** @param unit the nanoseconds in one unit of a time's fraction */
 function setTimes(call: Call, inode: Inode, argument: number, unit: bigint): Reply {

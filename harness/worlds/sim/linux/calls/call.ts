@@ -1,7 +1,7 @@
 /** A system call that the kernel has passed on. Its methods take the position of an argument, from 0. */
 import { isUtf8 } from 'node:buffer';
-import { At, Errno, type ErrorName, longAt, Missing } from '../abi.ts';
-import { Inode } from '../files/inode.ts';
+import { At, Errno, type ErrorName, isPipe, longAt, Missing } from '../abi.ts';
+import { type Inode, kernelInode } from '../files/inode.ts';
 import { existing, lookUp } from '../files/lookup.ts';
 import type { OpenFile } from '../files/open-files.ts';
 import type { Place } from '../files/walk.ts';
@@ -12,6 +12,8 @@ import { Open } from '../x86-64.ts';
 export interface Caller {
   readonly system: System;
   readonly process: Process;
+  /** Default: its first thread. */
+  readonly thread?: number;
 }
 
 /** A result, perhaps with bytes for the program's memory. With `wait`, the thread waits for `finish`. With `retry`, it calls again soon. */
@@ -70,16 +72,14 @@ export class Call implements Caller {
     if (handle < 0) throw new Errno(otherwise);
     const file = this.system.files.get(handle);
     if (file.flags & Open.path) throw new Errno('EBADF');
+    if (isPipe(file.inode)) throw new Errno(otherwise);
     return file;
   }
 
   /** What a descriptor of any kind refers to. */
   inode(index: number): Inode {
     const handle = this.handle(index);
-    // The high number keeps two pipes from looking like one file.
-    return handle > 0
-      ? this.system.files.get(handle).inode
-      : new Inode(2 ** 31 + this.int(index), '', { mode: -handle });
+    return handle > 0 ? this.system.files.get(handle).inode : kernelInode(handle);
   }
 
   /** Resolves a path, relative to the working folder. */
@@ -89,11 +89,13 @@ export class Call implements Caller {
 
   /** Resolves a descriptor of a folder and the path after it. */
   placeAt(index: number, followsLast: boolean, path = this.text(index + 1)): Place<Inode> {
+    if (path === '') throw new Errno('ENOENT');
     return lookUp(this, path.startsWith('/') ? this.process.workingFolder : this.folder(index), path, followsLast);
   }
 
   /** Like `placeAt`, for a file that must exist, with the `At` flags of the call. */
   inodeAt(index: number, flags = 0): Inode {
+    if (flags & ~At.all) throw new Errno('EINVAL');
     const path = flags & At.emptyPath && this.long(index + 1) === 0 ? '' : this.text(index + 1);
     if (flags & At.emptyPath && path === '') return this.folder(index);
     return existing(this.placeAt(index, !(flags & At.noFollow), path));

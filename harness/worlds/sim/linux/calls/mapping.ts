@@ -1,6 +1,6 @@
 /** Maps files into a process's memory. */
 import { Errno, isFile, Mapping, Protection, roundUp } from '../abi.ts';
-import { syncContents } from '../files/contents.ts';
+import { pagesOf, syncContents } from '../files/contents.ts';
 import { FileMemory } from '../files/file-memory.ts';
 import type { Inode } from '../files/inode.ts';
 import { canRead, canWrite } from '../files/open-files.ts';
@@ -16,7 +16,8 @@ interface Range {
   readonly flags: number;
 }
 
-const synchronously = 4;
+/** All mappings of a file show the same pages, so there is nothing to invalidate. */
+const SyncFlag = { later: 1, invalidate: 2, now: 4 };
 
 export const mappingCalls: Handlers = {
   mmap(call) {
@@ -29,7 +30,7 @@ export const mappingCalls: Handlers = {
     if (offset < 0 || offset % pageSize !== 0) throw new Errno('EINVAL');
     if (!canRead(file) || (changesFile && !canWrite(file))) throw new Errno('EACCES');
     if (inode.original.device === 'zero') return mapZeros(system, range);
-    if (!isFile(inode)) throw new Errno('ENODEV');
+    if (!isFile(inode) || inode.original.generate !== undefined) throw new Errno('ENODEV');
 
     const address = mapFile(system, inode, offset, range);
     if (changesFile) inode.memory?.allowWrites();
@@ -38,19 +39,22 @@ export const mappingCalls: Handlers = {
     return address;
   },
   msync(call) {
-    if (call.long(0) % pageSize !== 0) throw new Errno('EINVAL');
-    const parts = call.system.mappings.within(call.process.id, call.long(0), roundUp(call.long(1), pageSize));
-    if (!(call.int(2) & synchronously)) return 0;
-    for (const { file, offset, size } of parts) file.inode.memory?.collect(offset, offset + size);
-    return syncContents(
-      call.system,
-      parts.map(({ file }) => file.inode),
-      call.thread,
-    );
+    const mode = call.int(2) & ~SyncFlag.invalidate;
+    if (call.long(0) % pageSize !== 0 || ![0, SyncFlag.later, SyncFlag.now].includes(mode)) throw new Errno('EINVAL');
+    if (mode !== SyncFlag.now) return 0;
+    const syncs = call.system.mappings
+      .within(call.process.id, call.long(0), roundUp(call.long(1), pageSize))
+      // Linux treats the mapping of a read-only descriptor as private.
+      .filter(({ file }) => canWrite(file))
+      .map(({ file, offset, size }) => ({ inode: file.inode, range: pagesOf(offset, size) }));
+    return syncContents(call.system, syncs, call.thread);
   },
 };
 
-/** Maps an open file, and returns the address. A file of the host is mapped from a read-only descriptor. */
+/**
+ * Maps an open file, and returns the address. A file of the host is mapped from a read-only descriptor. Beyond the end of
+ * a file of the image, a program finds other bytes of the image where Linux would send SIGBUS.
+ */
 export function mapFile(
   system: System,
   inode: Inode,

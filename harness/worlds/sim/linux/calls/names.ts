@@ -1,14 +1,17 @@
 /** Creates, links, renames and removes names. */
+import { dirname } from 'node:path';
 import { isWithin } from '../../node/fs/paths.ts';
-import { At, Errno, FileType, hex, isFolder, Missing, permissionBits, typeOf } from '../abi.ts';
+import { At, Errno, FileType, hex, isFolder, Missing, typeOf } from '../abi.ts';
 import type { Inode } from '../files/inode.ts';
 import { existing } from '../files/lookup.ts';
 import type { Place } from '../files/walk.ts';
+import type { Entry } from '../image/layer.ts';
 import type { Call, Handlers, Reply } from './call.ts';
 
 type Name = Place<Inode>;
 
-const noReplace = 1;
+const Rename = { noReplace: 1, exchange: 2, whiteout: 4 };
+const setGroupId = 0o2000;
 
 export const nameCalls: Handlers = {
   mkdir: (call) => makeFolder(call, call.place(0, false), call.int(1)),
@@ -20,34 +23,47 @@ export const nameCalls: Handlers = {
   readlink: (call) => readLink(call, call.place(0, false), 1),
   readlinkat: (call) => readLink(call, call.placeAt(0, false), 2),
   link: (call) => link(call, existing(call.place(0, false)), call.place(1, false)),
-  linkat: (call) => link(call, existing(call.placeAt(0, (call.int(4) & At.follow) !== 0)), call.placeAt(2, false)),
+  linkat(call) {
+    const flags = call.int(4);
+    if (flags & ~(At.follow | At.emptyPath)) throw new Errno('EINVAL');
+    return link(call, call.inodeAt(0, flags & At.follow ? flags : flags | At.noFollow), call.placeAt(2, false));
+  },
   rename: (call) => rename(call, call.place(0, false), call.place(1, false), 0),
   renameat: (call) => rename(call, call.placeAt(0, false), call.placeAt(2, false), 0),
   renameat2: (call) => rename(call, call.placeAt(0, false), call.placeAt(2, false), call.int(4)),
   unlink: (call) => remove(call, call.place(0, false), false),
   rmdir: (call) => remove(call, call.place(0, false), true),
-  unlinkat: (call) => remove(call, call.placeAt(0, false), (call.int(2) & At.removeFolder) !== 0),
+  unlinkat(call) {
+    if (call.int(2) & ~At.removeFolder) throw new Errno('EINVAL');
+    return remove(call, call.placeAt(0, false), call.int(2) !== 0);
+  },
 };
 
 /** Creates an inode under a new name. `target` is set for a symbolic link. */
-export function create({ system, process }: Call, name: Name, mode: number, target?: string): Inode {
-  const { uid, gid, umask } = process;
+export function create(call: Call, name: Name, mode: number, target?: string): Inode {
+  const { tree } = call.system;
   if (name.found !== undefined) throw new Errno('EEXIST');
   if (name.needsFolder && !isFolder({ mode })) throw new Errno('ENOENT');
-  return system.tree.create(
-    name.path,
-    target === undefined ? { mode: mode & ~umask, uid, gid } : { mode, uid, gid, target },
-  );
+  const entry = newEntry(call, tree.find(dirname(name.path)), mode);
+  return tree.create(name.path, target === undefined ? entry : { ...entry, mode, target });
+}
+
+/** The mode and the owner of a new file in a folder. */
+export function newEntry({ process: { uid, gid, umask } }: Call, folder: Inode | undefined, mode: number): Entry {
+  if (folder === undefined || !(folder.mode & setGroupId)) return { mode: mode & ~umask, uid, gid };
+  return { mode: (mode & ~umask) | (isFolder({ mode }) ? setGroupId : 0), uid, gid: folder.gid };
 }
 
 function makeFolder(call: Call, name: Name, mode: number): Reply {
-  create(call, name, FileType.folder | (mode & permissionBits));
+  create(call, name, FileType.folder | (mode & 0o1777));
   return 0;
 }
 
 function makeNode(call: Call, name: Name, mode: number): Reply {
   const type = typeOf({ mode }) || FileType.file;
-  if (type !== FileType.file && type !== FileType.socket) throw new Missing('EPERM', 'a named pipe or a device');
+  if (type === FileType.device || type === FileType.blockDevice) throw new Missing('EPERM', 'a device');
+  if (type !== FileType.file && type !== FileType.socket && type !== FileType.pipe)
+    throw new Errno(type === FileType.folder ? 'EPERM' : 'EINVAL');
   create(call, name, type | mode);
   return 0;
 }
@@ -71,16 +87,23 @@ function readLink(call: Call, name: Name, buffer: number): Reply {
 
 function link({ system: { tree } }: Call, inode: Inode, to: Name): Reply {
   if (to.found !== undefined) throw new Errno('EEXIST');
+  if (to.needsFolder) throw new Errno('ENOENT');
   if (isFolder(inode)) throw new Errno('EPERM');
-  tree.link(inode.lastPath, to.path);
+  // Pipes and sockets without a name are on file systems of their own.
+  if (inode.lastPath === '') throw new Errno('EXDEV');
+  tree.link(inode, to.path);
   return 0;
 }
 
 function rename(call: Call, from: Name, to: Name, flags: number): Reply {
   const { tree } = call.system;
-  if (flags & ~noReplace) throw new Missing('EINVAL', `flags ${hex(flags)}`);
+  if (flags & Rename.whiteout) throw new Missing('EINVAL', `flags ${hex(flags)}`);
+  if (![0, Rename.noReplace, Rename.exchange].includes(flags)) throw new Errno('EINVAL');
+  const detour = from.detour ?? to.detour;
+  if (detour !== undefined) throw new Errno(detour === 'link' ? 'ENOTDIR' : 'EBUSY');
+  if (flags === Rename.exchange) return exchange(call, from, to);
   const inode = existing(from);
-  if (flags & noReplace && to.found !== undefined) throw new Errno('EEXIST');
+  if (flags === Rename.noReplace && to.found !== undefined) throw new Errno('EEXIST');
   if (inode === to.found) return 0;
   if (to.needsFolder && !isFolder(inode)) throw new Errno('ENOTDIR');
   if (isWithin(to.path, from.path)) throw new Errno('EINVAL');
@@ -91,8 +114,20 @@ function rename(call: Call, from: Name, to: Name, flags: number): Reply {
   return 0;
 }
 
+function exchange({ system: { tree } }: Call, one: Name, other: Name): Reply {
+  if (existing(one) === existing(other)) return 0;
+  if (isWithin(one.path, other.path) || isWithin(other.path, one.path)) throw new Errno('EINVAL');
+  if (tree.isMountPoint(one.path) || tree.isMountPoint(other.path)) throw new Errno('EBUSY');
+  tree.exchange(one.path, other.path);
+  return 0;
+}
+
+const detourErrors = { '.': 'EINVAL', '..': 'ENOTEMPTY', link: 'ENOTDIR' } as const;
+
 function remove(call: Call, name: Name, asFolder: boolean): Reply {
+  if (name.detour === 'link' || (asFolder && name.detour !== undefined)) throw new Errno(detourErrors[name.detour]);
   requireRemovable(call, name, asFolder);
+  call.system.tree.requireWritable(name.path);
   call.system.tree.remove(name.path);
   return 0;
 }

@@ -1,6 +1,7 @@
 /** The contents of open files: reading, writing, seeking, resizing and syncing. */
+import { sectorSize } from '#harness/core/faults/tear';
 import { Errno, hex, isFile, isFolder, Missing, Seek } from '../abi.ts';
-import { resizeContent, syncContents, writeContent } from '../files/contents.ts';
+import { pagesOf, reserveContent, resizeContent, syncContents, writeContent } from '../files/contents.ts';
 import type { Inode } from '../files/inode.ts';
 import { existing } from '../files/lookup.ts';
 import { canWrite, type OpenFile } from '../files/open-files.ts';
@@ -9,14 +10,20 @@ import type { Values } from '../link/protocol.ts';
 import { randomBytes, type System } from '../system.ts';
 import { Open } from '../x86-64.ts';
 import type { Call, Handlers, Reply } from './call.ts';
+import { prepareChange } from './open.ts';
 
 const ownPosition = -1;
 const Allocate = { keepSize: 1, punchHole: 2, zeroRange: 16 };
 const maxRandomBytes = 2 ** 25;
+/** The generator is always ready, so none of them has an effect. */
+const randomFlags = 7;
+const syncRangeFlags = 7;
+const lastAdvice = 5;
 
 export const contentCalls: Handlers = {
   lseek(call) {
     const file = call.file(0, 'ESPIPE');
+    if (file.inode.original.device !== undefined) return 0;
     const position = positionFor(file, call.long(1), call.int(2));
     if (position < 0) throw new Errno('EINVAL');
     file.position = position;
@@ -25,7 +32,7 @@ export const contentCalls: Handlers = {
   truncate(call) {
     const inode = existing(call.place(0, true));
     if (isFolder(inode)) throw new Errno('EISDIR');
-    call.system.tree.requireWritable(inode.lastPath);
+    if (isFile(inode)) prepareChange(call, inode, 'truncate');
     return truncate(call, inode);
   },
   ftruncate(call) {
@@ -36,24 +43,27 @@ export const contentCalls: Handlers = {
   fsync: syncFile,
   fdatasync: syncFile,
   sync: syncAll,
-  syncfs: syncAll,
+  syncfs: (call) => (call.system.tree.isData(call.inode(0).lastPath) ? syncAll(call) : 0),
   // It does not flush the drive's cache, so it makes nothing durable.
-  sync_file_range: hint,
-  fadvise64: hint,
-  readahead: hint,
+  sync_file_range: (call) => hint(call, call.long(1) >= 0 && call.long(2) >= 0 && !(call.int(3) & ~syncRangeFlags)),
+  // These only affect speed, with one exception: after a failed sync, dropping the cache does not show the older data.
+  fadvise64: (call) => hint(call, call.long(2) >= 0 && call.int(3) >= 0 && call.int(3) <= lastAdvice),
+  readahead: (call) => hint(call, isFile(call.file(0).inode)),
   getrandom(call) {
+    if (call.int(2) & ~randomFlags) throw new Errno('EINVAL');
     const bytes = randomBytes(call.system.machine.random, Math.min(call.long(1), maxRandomBytes));
     return call.output(0, bytes, bytes.length);
   },
 };
 
-export function read({ files, machine }: System, [handle, offset, size, keepsPosition]: Values): Reply {
+export function read({ files, machine }: System, [handle, offset, size, keepsPosition, flags]: Values): Reply {
   const file = files.get(handle);
   const { inode } = file;
   const { device } = inode.original;
   if (isFolder(inode)) throw new Errno('EISDIR');
   let bytes: Uint8Array;
   const start = offset === ownPosition ? file.position : offset;
+  if (start < inode.size()) requireAlignment(flags, start, size);
   machine.spared.read(inode.content, start, size);
   if (device === undefined) bytes = inode.read(start, size);
   else if (device === 'random') bytes = randomBytes(machine.random, size);
@@ -66,12 +76,19 @@ export function write(system: System, [handle, offset, flags, thread]: Values, b
   const file = system.files.get(handle);
   const { inode } = file;
   if (inode.original.device === 'full') throw new Errno('ENOSPC');
-  if (inode.original.device !== undefined) return bytes.length;
+  if (inode.original.device !== undefined || inode.original.ignoresWrites) return bytes.length;
   const wanted = offset === ownPosition ? file.position : offset;
   const start = flags & Open.append ? inode.size() : wanted;
+  requireAlignment(flags, start, bytes.length);
   const written = writeContent(system, inode, start, bytes);
   if (offset === ownPosition) file.position = start + written;
-  return flags & Open.dataSync ? syncContents(system, [inode], thread, written) : written;
+  if (!(flags & Open.dataSync)) return written;
+  return syncContents(system, [{ inode, range: pagesOf(start, written) }], thread, written);
+}
+
+/** The alignment that the program's buffer needs depends on the drive, so that is not checked. */
+function requireAlignment(flags: number, offset: number, size: number): void {
+  if (flags & Open.direct && (offset % sectorSize !== 0 || size % sectorSize !== 0)) throw new Errno('EINVAL');
 }
 
 export function positionFor({ inode, position }: OpenFile, offset: number, whence: number): number {
@@ -86,7 +103,7 @@ export function positionFor({ inode, position }: OpenFile, offset: number, whenc
 
 function truncate(call: Call, inode: Inode): Reply {
   if (call.long(1) < 0 || !isFile(inode)) throw new Errno('EINVAL');
-  call.system.tree.store(inode);
+  if (inode.original.ignoresWrites) return 0;
   resizeContent(call.system, inode, call.long(1), 'truncate');
   return 0;
 }
@@ -98,32 +115,37 @@ function fallocate(call: Call): Reply {
   if (offset < 0 || size <= 0) throw new Errno('EINVAL');
   if (mode & ~(Allocate.keepSize | Allocate.punchHole | Allocate.zeroRange))
     throw new Missing('EOPNOTSUPP', `mode ${hex(mode)}`);
+  if (mode & Allocate.punchHole && mode !== (Allocate.punchHole | Allocate.keepSize)) throw new Errno('EOPNOTSUPP');
   if (!canWrite(file)) throw new Errno('EBADF');
-  if (!isFile(inode)) throw new Errno('ENODEV');
+  if (inode.content === undefined) throw new Errno('ENODEV');
   const zeros = mode & (Allocate.punchHole | Allocate.zeroRange) ? Math.min(size, inode.size() - offset) : 0;
   if (zeros > 0) {
     call.system.machine.limits.requireSpace(zeros, otherFilesOf(call.system));
     writeContent(call.system, inode, offset, new Uint8Array(zeros));
   }
   if (!(mode & Allocate.keepSize)) resizeContent(call.system, inode, Math.max(inode.size(), offset + size), 'allocate');
+  else if (!(mode & Allocate.punchHole)) reserveContent(call.system, inode, offset + size);
   return 0;
 }
 
 function syncFile(call: Call): Reply {
   const { inode } = call.file(0);
   if (inode.original.device !== undefined) throw new Errno('EINVAL');
-  inode.memory?.collect();
-  return syncContents(call.system, [inode], call.thread);
+  return syncContents(call.system, [{ inode }], call.thread);
 }
 
 function syncAll({ system, thread }: Call): Reply {
   const inodes = system.machine.disk.list().flatMap((path) => system.tree.find(path) ?? []);
-  for (const { memory } of inodes) memory?.collect();
   system.machine.disk.settleDirectory();
-  return syncContents(system, inodes, thread);
+  return syncContents(
+    system,
+    inodes.map((inode) => ({ inode })),
+    thread,
+  );
 }
 
-function hint(call: Call): Reply {
+function hint(call: Call, isValid: boolean): Reply {
   call.file(0, 'ESPIPE');
+  if (!isValid) throw new Errno('EINVAL');
   return 0;
 }

@@ -18,6 +18,8 @@ const encodeStatx = struct(256, {
   accessed: [64, 'time'],
   changed: [96, 'time'],
   modified: [112, 'time'],
+  deviceMajor: [128, 4],
+  deviceMinor: [132, 4],
   device: [140, 4],
 });
 const encodeStatfs = struct(120, {
@@ -33,9 +35,8 @@ const encodeStatfs = struct(120, {
 });
 
 const basicFields = 0x7ff;
-const ext4 = 0xef53;
 const diskBlocks = (64 * 2 ** 30) / pageSize;
-const deviceNumbers = { null: 0x103, zero: 0x105, full: 0x107, random: 0x109 };
+const deviceNumbers = { null: 0x103, zero: 0x105, full: 0x107, random: 0x109, terminal: 0x500 };
 const Access = { execute: 1, write: 2, all: 7 };
 
 export const statusCalls: Handlers = {
@@ -43,7 +44,11 @@ export const statusCalls: Handlers = {
   lstat: (call) => call.output(1, encodeStat(statusOf(call, existing(call.place(0, false))))),
   fstat: (call) => call.output(1, encodeStat(statusOf(call, call.inode(0)))),
   newfstatat: (call) => call.output(2, encodeStat(statusOf(call, call.inodeAt(0, call.int(3))))),
-  statx: (call) => call.output(4, encodeStatx({ ...statusOf(call, call.inodeAt(0, call.int(2))), mask: basicFields })),
+  statx(call) {
+    const status = statusOf(call, call.inodeAt(0, call.int(2)));
+    const [deviceMajor, deviceMinor] = [Number(status.deviceNumber) >> 8, Number(status.deviceNumber) & 0xff];
+    return call.output(4, encodeStatx({ ...status, deviceMajor, deviceMinor, mask: basicFields }));
+  },
   statfs: (call) => describeDisk(call, existing(call.place(0, true))),
   fstatfs: (call) => describeDisk(call, call.inode(0)),
   access: (call) => checkAccess(call, existing(call.place(0, true)), call.int(1)),
@@ -58,13 +63,14 @@ function statusOf(call: Call, inode: Inode): Parameters<typeof encodeStat>[0] {
   const { tree } = call.system;
   const { mode, uid, gid, accessed, modified, changed, original } = inode;
   return {
-    device: tree.isData(inode.lastPath) ? 2 : 1,
+    device: tree.fileSystemOf(inode.lastPath).device,
     inode: inode.number,
     links: tree.linkCount(inode),
     deviceNumber: original.device === undefined ? 0 : deviceNumbers[original.device],
     size: inode.size(),
     blockSize: pageSize,
-    blocks: roundUp(inode.size(), pageSize) / 512,
+    // Holes count as allocated, which a file system is free to do.
+    blocks: roundUp(Math.max(inode.size(), inode.content?.allocated() ?? 0), pageSize) / 512,
     mode,
     uid,
     gid,
@@ -84,14 +90,17 @@ function describeDisk(call: Call, { lastPath }: Inode): Reply {
     inodes: diskBlocks,
     nameLength: 255,
   };
-  return call.output(1, encodeStatfs({ ...sizes, type: ext4, free, available: free, freeInodes: diskBlocks }));
+  const type = call.system.tree.fileSystemOf(lastPath).magic;
+  return call.output(1, encodeStatfs({ ...sizes, type, free, available: free, freeInodes: diskBlocks }));
 }
 
+/** Answers as for root, since permissions are not enforced. */
 function checkAccess(call: Call, inode: Inode, wanted: number): Reply {
   const { system } = call;
   noteFound(call, inode);
   if (wanted & ~Access.all) throw new Errno('EINVAL');
-  if (wanted & Access.write && (isFile(inode) || isFolder(inode))) system.tree.requireWritable(inode.lastPath);
+  const needsWritableMount = (isFile(inode) || isFolder(inode)) && !inode.original.ignoresWrites;
+  if (wanted & Access.write && needsWritableMount) system.tree.requireWritable(inode.lastPath);
   if (wanted & Access.execute && !isFolder(inode) && !isExecutable(inode)) throw new Errno('EACCES');
   return 0;
 }

@@ -1,8 +1,8 @@
 /** Writes, resizes and syncs files, with the disk's faults and crash points. */
 import { assert } from '#harness/core/util/errors';
-import type { FileContent } from '../../disk/file-content.ts';
+import type { ByteRange, FileContent } from '../../disk/file-content.ts';
 import { passCrashPoint } from '../../node/fs/stopped-call.ts';
-import { asErrno, Errno, isFolder } from '../abi.ts';
+import { asErrno, Errno, isFolder, roundUp } from '../abi.ts';
 import type { Reply } from '../calls/call.ts';
 import type { System } from '../system.ts';
 import { pageSize } from '../x86-64.ts';
@@ -53,6 +53,7 @@ export function resizeContent(system: System, inode: Inode, size: number, call: 
   if (size > maxFileSize) throw new Errno('EFBIG');
   const file = dataPathOf(system, inode);
   const resize = (): void => {
+    if (call === 'truncate' && size <= inode.size()) contentOf(inode).reserve(0);
     if (size !== inode.size()) contentOf(inode).truncate(size);
     machine.spared.wrote(inode.content, size);
     inode.memory?.resize(size);
@@ -62,27 +63,52 @@ export function resizeContent(system: System, inode: Inode, size: number, call: 
     resize();
     return;
   }
-  tree.requireWritable(file);
-  const needsSpace = call === 'allocate' && size > inode.size();
-  if (needsSpace && machine.disk.faults().some(({ kind }) => kind === 'disk-full')) throw new Errno('ENOSPC');
+  requireRoom(system, inode, call === 'allocate' ? size : 0);
   tree.change({ call, operation: 'truncate', file }, resize);
 }
 
+/** Sets space aside up to `end`, so that writes there succeed on a full disk. The file keeps its size. */
+export function reserveContent(system: System, inode: Inode, end: number): void {
+  if (end > maxFileSize) throw new Errno('EFBIG');
+  if (dataPathOf(system, inode) !== undefined) requireRoom(system, inode, end);
+  const content = contentOf(inode);
+  content.reserve(Math.max(end, content.allocated()));
+}
+
+function requireRoom({ tree, machine }: System, inode: Inode, end: number): void {
+  tree.requireWritable(inode.lastPath);
+  const isFull = machine.disk.faults().some(({ kind }) => kind === 'disk-full');
+  if (isFull && end > contentOf(inode).allocated()) throw new Errno('ENOSPC');
+}
+
+export interface Sync {
+  readonly inode: Inode;
+  /** Default: the whole file. */
+  readonly range?: ByteRange;
+}
+
+/** Linux writes whole pages, so the sync of a range also covers the other bytes of its first and last page. */
+export const pagesOf = (offset: number, size: number): ByteRange => ({
+  start: offset - (offset % pageSize),
+  end: roundUp(offset + size, pageSize),
+});
+
 /** Syncs files and folders. That takes time, in which the other threads go on. The thread then gets `result` or an error. */
-export function syncContents(system: System, inodes: readonly Inode[], thread: number, result = 0): Reply {
+export function syncContents(system: System, wanted: readonly Sync[], thread: number, result = 0): Reply {
   const { machine, post } = system;
   const { disk } = machine;
-  const syncs = inodes.flatMap((inode) => {
+  const syncs = wanted.flatMap(({ inode, range }) => {
     const path = dataPathOf(system, inode);
     if (path === undefined) return [];
+    inode.memory?.collect(range?.start, range?.end);
     const file = isFolder(inode) || inode.content === undefined ? undefined : path;
-    const after = (): unknown => disk.syncNow(file) ?? disk.settleDirectory();
+    const after = (): unknown => disk.syncNow(file, range) ?? disk.settleDirectory();
     passCrashPoint(
       machine,
       { call: 'sync', operation: file === undefined ? 'sync-directory' : 'sync', file: path },
       { after },
     );
-    return [file];
+    return [{ file, range }];
   });
 
   let pending = syncs.length;
@@ -93,9 +119,9 @@ export function syncContents(system: System, inodes: readonly Inode[], thread: n
     else failure = asErrno(error) ?? new Errno('EIO');
     if (--pending === 0) post('finish', [thread, failure === undefined ? result : -failure.number]);
   });
-  for (const file of syncs) {
+  for (const { file, range } of syncs) {
     if (file === undefined) disk.syncDirectory(finish);
-    else disk.sync(file, finish);
+    else disk.sync(file, finish, range);
   }
   return syncs.length === 0 ? result : 'wait';
 }

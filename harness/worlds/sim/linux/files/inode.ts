@@ -1,4 +1,7 @@
-/** A file, folder, link or device, whatever its names are. Changes to its attributes are durable at once. */
+/**
+ * A file, folder, link or device, whatever its names are. Changes to its mode, owner and times are durable at once. A
+ * read leaves the access time as it is, as with the mount option `noatime`.
+ */
 import { epochMs } from '../../clock.ts';
 import type { FileContent } from '../../disk/file-content.ts';
 import { isFolder, second } from '../abi.ts';
@@ -30,6 +33,14 @@ export class Inode {
   isChanged = false;
   /** Whether it was last opened for writing with `O_APPEND`, as a log is. */
   isAppendedTo = false;
+  /** Extended attributes. The map is replaced at each change. */
+  attributes: ReadonlyMap<string, Buffer> | undefined;
+  /** For a link in `/proc/PID/fd` to a file without a name: that file. */
+  referent: Inode | undefined;
+  /** Whether it was made by `O_TMPFILE`, and may still get its first name. */
+  isLinkable = false;
+  onLastClose: (() => void) | undefined;
+  private generated: Buffer | undefined;
 
   constructor(number: number, path: string, original: Entry) {
     this.number = number;
@@ -51,6 +62,11 @@ export class Inode {
   }
 
   read(offset: number, size: number): Uint8Array {
+    const { generate } = this.original;
+    if (generate !== undefined) {
+      if (offset === 0 || this.generated === undefined) this.generated = Buffer.from(generate());
+      return this.generated.subarray(offset, offset + size);
+    }
     this.memory?.collect(offset, offset + size);
     return this.content?.read(offset, offset + size) ?? readEntry(this.original, offset, size);
   }
@@ -61,3 +77,7 @@ export class Inode {
     this.changed = now;
   }
 }
+
+/** Describes a pipe, a socket or the like, which has a negative handle: see `describe_file` in the kernel. */
+export const kernelInode = (handle: number, descriptor?: Entry['descriptor']): Inode =>
+  new Inode(Math.floor(-handle / 2 ** 16), '', { mode: -handle % 2 ** 16, ...(descriptor && { descriptor }) });

@@ -24,7 +24,14 @@ export class Locks {
   acquire(inode: Inode, wanted: Lock): boolean {
     if (this.findConflict(inode, wanted) !== undefined) return false;
     this.release(inode, wanted);
-    this.byInode.set(inode, [...this.on(inode), wanted]);
+    const adjoins = (held: Lock): boolean =>
+      held.kind === wanted.kind &&
+      held.owner === wanted.owner &&
+      held.isExclusive === wanted.isExclusive &&
+      (held.end === wanted.start || held.start === wanted.end);
+    const joined = [wanted, ...this.on(inode).filter(adjoins)];
+    const [start, end] = [Math.min(...joined.map((lock) => lock.start)), Math.max(...joined.map((lock) => lock.end))];
+    this.byInode.set(inode, [...this.on(inode).filter((held) => !adjoins(held)), { ...wanted, start, end }]);
     return true;
   }
 

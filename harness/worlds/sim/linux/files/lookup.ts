@@ -1,8 +1,9 @@
 /** Finds files as one process sees them: the container's tree, with its own view of `/proc`. */
 import { Errno, isFile, isFolder } from '../abi.ts';
 import type { Caller } from '../calls/call.ts';
-import { Inode } from './inode.ts';
-import { procEntry, procNames } from './proc.ts';
+import { lackingFile } from '../proc/absent.ts';
+import { procInode, procNames } from '../proc/proc.ts';
+import type { Inode } from './inode.ts';
 import { type Place, walk } from './walk.ts';
 
 /** @param folder where a relative path starts */
@@ -11,13 +12,14 @@ export function lookUp(caller: Caller, folder: Inode, given: string, followsLast
   const isAbsolute = given.startsWith('/');
   if (!isAbsolute && !isFolder(folder)) throw new Errno('ENOTDIR');
   const start = isAbsolute ? '/' : tree.pathOf(folder);
+  // A folder that has been removed is empty, but can still describe itself.
+  if (start === undefined && given === '.') return { path: '', found: folder, needsFolder: false, detour: '.' };
   if (start === undefined) throw new Errno('ENOENT');
-  const find = (path: string): Inode | undefined => {
-    const inode = inodeAt(caller, path);
-    if (inode === undefined && /^\/(proc|sys)\//.test(path)) gaps.absentSystemFile(isAbsolute ? given : path);
-    return inode;
+  const noteAbsent = (path: string, rest: readonly string[]): void => {
+    const file = lackingFile(path, rest);
+    if (file !== undefined) gaps.missingFile(file);
   };
-  return walk(find, start, given, followsLast);
+  return walk((path) => inodeAt(caller, path), start, given, followsLast, noteAbsent);
 }
 
 /** Call it when a program learns that a file exists. That is all that an empty file has to tell. */
@@ -31,8 +33,7 @@ export function existing({ found }: Place<Inode>): Inode {
 }
 
 export function inodeAt(caller: Caller, path: string): Inode | undefined {
-  const entry = path.startsWith('/proc/') ? procEntry(caller, path) : undefined;
-  return entry === undefined ? caller.system.tree.find(path) : new Inode(1, path, entry);
+  return (path.startsWith('/proc/') ? procInode(caller, path) : undefined) ?? caller.system.tree.find(path);
 }
 
 export const namesIn = (caller: Caller, folder: string): readonly string[] => [

@@ -1,5 +1,6 @@
 /** Which addresses of which process show a file. A shared mapping keeps its file open. */
 import type { Values } from '../link/protocol.ts';
+import type { Inode } from './inode.ts';
 import type { OpenFile, OpenFiles } from './open-files.ts';
 
 export interface SharedMapping {
@@ -28,6 +29,10 @@ export class Mappings {
     return this.of(process).flatMap((mapping) => clip(mapping, address, address + size));
   }
 
+  shows(inode: Inode): boolean {
+    return [...this.all].some(({ file }) => file.inode === inode);
+  }
+
   /** Moves or resizes a range. A new size of 0 removes it. */
   remap([process, address, size, newAddress, newSize]: Values): void {
     for (const mapping of this.of(process)) {
@@ -48,7 +53,7 @@ export class Mappings {
     for (const mapping of this.of(process)) this.remove(mapping);
   }
 
-  private of(process: number): SharedMapping[] {
+  of(process: number): SharedMapping[] {
     return [...this.all].filter((mapping) => mapping.process === process);
   }
 

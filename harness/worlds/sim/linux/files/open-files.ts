@@ -60,5 +60,6 @@ export class OpenFiles {
     if (--inode.opens > 0) return;
     inode.memory?.close();
     inode.memory = undefined;
+    inode.onLastClose?.();
   }
 }

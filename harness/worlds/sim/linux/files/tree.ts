@@ -3,7 +3,8 @@
  * mounted layers. Files in the data folder are on the machine's disk. All others are on a second disk that gets no
  * faults, as on containers.
  *
- * A disk has only files, by their whole paths. A folder or a link is an empty file whose inode says what it is.
+ * A disk has only files, by their whole paths. A folder or a link is an empty file whose inode says what it is. A file
+ * from `O_TMPFILE` has a name with two slashes in a row, to which no path leads.
  */
 import { basename, dirname } from 'node:path';
 import { epochMs } from '../../clock.ts';
@@ -19,10 +20,13 @@ import { type Entry, readEntry } from '../image/layer.ts';
 import { Mounted } from '../image/mounted.ts';
 import { systemMounts } from '../image/system-files.ts';
 import type { LinuxOptions } from '../options.ts';
+import { type FileSystem, fileSystems } from './file-systems.ts';
 import { Inode } from './inode.ts';
 import { childOf } from './walk.ts';
 
 const epoch = BigInt(epochMs) * 1_000_000n;
+
+const isHidden = (path: string): boolean => path.includes('//');
 
 export class Tree {
   private machine: Machine;
@@ -53,6 +57,7 @@ export class Tree {
   attach(machine: Machine): void {
     this.machine = machine;
     for (const path of this.otherDisk.list()) if (isWithin(path, '/dev')) this.otherDisk.remove(path);
+    for (const path of machine.disk.list()) if (isHidden(path)) machine.disk.discard(path);
     if (machine.disk.losses() > this.lossesAtStart && this.dataFolder !== undefined) this.spareOtherFiles();
     this.lossesAtStart = machine.disk.losses();
   }
@@ -62,12 +67,24 @@ export class Tree {
     return epoch + BigInt(Math.round(this.machine.clock.now()));
   }
 
+  nextNumber(): number {
+    return ++this.lastNumber;
+  }
+
   workingFolder(): Inode {
     return this.find(this.startFolder) ?? (this.find('/') as Inode);
   }
 
   isData(path: string): boolean {
     return this.dataFolder !== undefined && isWithin(path, this.dataFolder);
+  }
+
+  /** The container's other mounts are part of the root, so a name can move between them. */
+  fileSystemOf(path: string): FileSystem {
+    if (this.isData(path)) return fileSystems.data;
+    return (
+      [fileSystems.proc, fileSystems.sys, fileSystems.dev].find(({ at }) => isWithin(path, at)) ?? fileSystems.root
+    );
   }
 
   isMountPoint(path: string): boolean {
@@ -90,9 +107,7 @@ export class Tree {
   }
 
   list(folder: string): string[] {
-    const stored = this.diskOf(folder)
-      .list()
-      .filter((path) => dirname(path) === folder);
+    const stored = this.diskOf(folder).namesIn(folder);
     const originals = this.layers.list(folder).filter((name) => this.findOriginal(childOf(folder, name)));
     return [...stored.map((path) => basename(path)), ...originals].sort();
   }
@@ -104,8 +119,14 @@ export class Tree {
     return disk.find(lastPath) === content ? lastPath : disk.linksTo(content)?.[0];
   }
 
+  /** Like `pathOf`, but only a path that a program can use. */
+  visiblePathOf(inode: Inode): string | undefined {
+    const path = this.pathOf(inode);
+    return path === undefined || isHidden(path) ? undefined : path;
+  }
+
   linkCount(inode: Inode): number {
-    if (this.pathOf(inode) === undefined) return 0;
+    if (this.visiblePathOf(inode) === undefined) return 0;
     // A folder has a link count of 1, as on btrfs. Programs take that to mean that subfolders are not counted.
     return (inode.content && this.diskOf(inode.lastPath).linksTo(inode.content)?.length) ?? 1;
   }
@@ -119,33 +140,61 @@ export class Tree {
   }
 
   create(path: string, entry: Entry): Inode {
-    const inode = new Inode(++this.lastNumber, path, entry);
+    const inode = new Inode(this.nextNumber(), path, entry);
     inode.touch(this.now());
     inode.accessed = inode.modified;
     this.changeNames({ call: 'create', file: path }, () => this.store(inode));
     return inode;
   }
 
-  link(from: string, to: string): void {
+  /** Creates a file without a name on the disk of a folder. Unless it gets one, it ends with its last descriptor. */
+  createUnnamed(folder: string, entry: Entry): Inode {
+    const inode = this.create(`${folder}//#${this.lastNumber + 1}`, entry);
+    inode.onLastClose = () => {
+      const path = this.pathOf(inode);
+      if (path !== undefined && isHidden(path)) this.diskOf(path).discard(path);
+    };
+    return inode;
+  }
+
+  link(inode: Inode, to: string): void {
+    const from = this.pathOf(inode);
+    if (from === undefined || (isHidden(from) && !inode.isLinkable)) throw new Errno('ENOENT');
     this.prepareMove(from, to);
-    this.changeNames({ call: 'link', file: to }, (disk) => disk.link(from, to));
+    this.changeNames({ call: 'link', file: to }, (disk) =>
+      isHidden(from) ? disk.rename(from, to) : disk.link(from, to),
+    );
+    if (isHidden(from)) inode.lastPath = to;
+    inode.changed = this.now();
   }
 
   rename(from: string, to: string): void {
     this.prepareMove(from, to);
     this.storeAll(to);
-    const isTree = isFolder(this.find(from) as Inode);
+    const inode = this.find(from) as Inode;
     this.changeNames({ call: 'rename', operation: 'rename', file: to }, (disk) => {
-      disk.rename(from, to, isTree);
-      // Open files learn their new names.
-      for (const path of isTree ? disk.list() : [to]) this.find(path);
+      disk.rename(from, to, isFolder(inode));
+      this.learnNames(to);
     });
+    inode.changed = this.now();
     this.find(dirname(from))?.touch(this.now());
+  }
+
+  exchange(one: string, other: string): void {
+    this.prepareMove(one, other);
+    this.prepareMove(other, one);
+    this.changeNames({ call: 'rename', operation: 'rename', file: other }, (disk) => {
+      disk.exchange(one, other);
+      for (const path of [one, other]) this.learnNames(path);
+    });
+    this.find(dirname(one))?.touch(this.now());
   }
 
   remove(path: string): void {
     this.storeAll(path);
+    const inode = this.find(path) as Inode;
     this.changeNames({ call: 'remove', operation: 'remove', file: path }, (disk) => disk.remove(path));
+    inode.changed = this.now();
   }
 
   /** Moves an inode of a layer to a disk, where it can be changed. */
@@ -171,6 +220,14 @@ export class Tree {
     after();
   }
 
+  /** Lets open files learn their new names. */
+  private learnNames(path: string): void {
+    const inode = this.find(path);
+    if (inode === undefined || !isFolder(inode)) return;
+    for (const child of [path, `${path}/`].flatMap((folder) => this.diskOf(path).namesIn(folder)))
+      this.learnNames(child);
+  }
+
   private spareOtherFiles(): void {
     const paths = this.otherDisk.list();
     const parents = new Set(paths.map((path) => dirname(path)));
@@ -187,11 +244,11 @@ export class Tree {
     this.requireWritable(call.file);
     this.change(call, () => change(this.diskOf(call.file)));
     this.otherDisk.settleDirectory();
-    this.find(dirname(call.file))?.touch(this.now());
+    if (!isHidden(call.file)) this.find(dirname(call.file))?.touch(this.now());
   }
 
   private prepareMove(from: string, to: string): void {
-    if (this.isData(from) !== this.isData(to)) throw new Errno('EXDEV');
+    if (this.fileSystemOf(from) !== this.fileSystemOf(to)) throw new Errno('EXDEV');
     this.requireWritable(from);
     this.storeAll(from);
     (this.find(from) as Inode).isChanged = true;
@@ -205,7 +262,7 @@ export class Tree {
 
   private findOriginal(path: string): Inode | undefined {
     const entry = this.originals.has(path) ? undefined : this.layers.find(path);
-    if (entry !== undefined) this.originals.set(path, new Inode(++this.lastNumber, path, entry));
+    if (entry !== undefined) this.originals.set(path, new Inode(this.nextNumber(), path, entry));
     return this.originals.get(path);
   }
 

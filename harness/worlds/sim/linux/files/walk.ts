@@ -2,9 +2,11 @@
 import { dirname } from 'node:path';
 import { Errno, isFolder } from '../abi.ts';
 
-interface Walkable {
+interface Walkable<Found> {
   readonly mode: number;
   readonly target?: string | undefined;
+  /** What a link leads to, if its target is no path. */
+  readonly referent?: Found | undefined;
 }
 
 export interface Place<Found> {
@@ -14,6 +16,8 @@ export interface Place<Found> {
   readonly found: Found | undefined;
   /** The path ended in a slash. */
   readonly needsFolder: boolean;
+  /** Set if the path does not end in the name of what it leads to. Such a path cannot remove or rename that. */
+  readonly detour: '.' | '..' | 'link' | undefined;
 }
 
 const maxLinks = 40;
@@ -21,16 +25,22 @@ const maxNameLength = 255;
 
 export const childOf = (folder: string, name: string): string => (folder === '/' ? `/${name}` : `${folder}/${name}`);
 
-/** @throws Errno */
-export function walk<Found extends Walkable>(
+/**
+ * @param onAbsent gets the first path that does not exist, and the names that were to follow it
+ * @throws Errno
+ */
+export function walk<Found extends Walkable<Found>>(
   find: (path: string) => Found | undefined,
   start: string,
   given: string,
   followsLast: boolean,
+  onAbsent?: (path: string, rest: readonly string[]) => void,
 ): Place<Found> {
   if (given === '') throw new Errno('ENOENT');
   const needsFolder = given.endsWith('/');
   const names = namesIn(given);
+  const last = names.at(-1);
+  let detour: Place<Found>['detour'] = last === '.' || last === '..' ? last : undefined;
   let path = given.startsWith('/') ? '/' : start;
   let found = find(path);
   let links = 0;
@@ -41,15 +51,19 @@ export function walk<Found extends Walkable>(
     if (name === '.') continue;
     path = name === '..' ? dirname(path) : childOf(path, name);
     found = find(path);
-    const target = found?.target;
-    if (target === undefined || (names.length === 0 && !followsLast && !needsFolder)) continue;
+    if (found === undefined) onAbsent?.(path, names);
+    if (found?.target === undefined || (names.length === 0 && !followsLast && !needsFolder)) continue;
     if (++links > maxLinks) throw new Errno('ELOOP');
-    names.unshift(...namesIn(target));
-    path = target.startsWith('/') ? '/' : dirname(path);
-    found = find(path);
+    if (names.length === 0) detour ??= 'link';
+    const { target, referent } = found;
+    if (referent === undefined) {
+      names.unshift(...namesIn(target));
+      path = target.startsWith('/') ? '/' : dirname(path);
+    }
+    found = referent ?? find(path);
   }
   if (needsFolder && found !== undefined && !isFolder(found)) throw new Errno('ENOTDIR');
-  return { path, found, needsFolder };
+  return { path, found, needsFolder, detour };
 }
 
 const namesIn = (path: string): string[] => path.split('/').filter((name) => name !== '');

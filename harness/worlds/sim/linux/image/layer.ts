@@ -19,9 +19,13 @@ export interface Entry {
   /** Of a symbolic link. */
   readonly target?: string;
   readonly data?: HostRange | Uint8Array;
-  readonly device?: 'null' | 'zero' | 'random' | 'full';
-  /** In `/proc/self/fd`: the descriptor that opening it duplicates. */
-  readonly descriptor?: number;
+  readonly device?: 'null' | 'zero' | 'random' | 'full' | 'terminal';
+  /** In `/proc`: makes the contents anew whenever they are read from the start. */
+  readonly generate?: () => string;
+  /** In `/proc`: writes succeed, and have no effect. */
+  readonly ignoresWrites?: boolean;
+  /** For what only the kernel has, such as a pipe: a descriptor that refers to it. */
+  readonly descriptor?: { readonly process: number; readonly number: number };
 }
 
 /** A part of a real file. It starts at a page boundary, so that it can be mapped. */
@@ -36,6 +40,7 @@ export const textEntry = (text: string, permissions = 0o644): Entry => ({
   mode: FileType.file | permissions,
   data: Buffer.from(text),
 });
+export const generatedEntry = (generate: () => string): Entry => ({ mode: FileType.file | 0o444, generate });
 export const linkEntry = (target: string): Entry => ({ mode: FileType.link | 0o777, target });
 
 /** A layer with these entries, and the folders above them. */

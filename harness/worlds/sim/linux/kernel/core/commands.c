@@ -82,6 +82,7 @@ void obey(const Record *command) {
   case COMMAND_INSTALL:
   case COMMAND_DUPLICATE:
   case COMMAND_DESCRIPTORS:
+  case COMMAND_THREADS:
     obey_file_command(command);
     break;
   case COMMAND_CLEAR:

@@ -1,4 +1,5 @@
 // The standard streams. As in a container, the input is empty and the outputs look like pipes.
+// Unlike /dev/null, the input fails to seek. Programs expect that, since it is often a pipe.
 #include "files.h"
 
 typedef struct {
@@ -31,11 +32,20 @@ static unsigned poll_output(File *file) {
 static const FileType input_type = {.size = sizeof(Console), .mode = S_IFCHR, .read = read_nothing, .write = print};
 static const FileType output_type = {.size = sizeof(Console), .mode = S_IFIFO, .write = print, .poll = poll_output};
 
+File *create_output(int stream) {
+  Console *console = create_file(&output_type, O_WRONLY);
+  console->stream = stream;
+  return &console->file;
+}
+
+File *reopen_output(File *file) {
+  if (file->type != &output_type) return NULL;
+  File *copy = create_output(((Console *)file)->stream);
+  copy->number = file->number;
+  return copy;
+}
+
 void open_console(Process *process, bool prints) {
   install_at(process, 0, create_file(&input_type, O_RDWR), 0);
-  for (int descriptor = 1; descriptor <= 2; descriptor++) {
-    Console *console = create_file(&output_type, O_WRONLY);
-    console->stream = prints ? descriptor : 0;
-    install_at(process, descriptor, &console->file, 0);
-  }
+  for (int stream = 1; stream <= 2; stream++) install_at(process, stream, create_output(prints ? stream : 0), 0);
 }

@@ -5,7 +5,7 @@
 #define CHANGEABLE_FLAGS (O_APPEND | O_NONBLOCK | O_DIRECT | O_NOATIME)
 
 static long set_flags(File *file, int flags) {
-  if ((flags & O_DIRECT) && file->handle == 0) {
+  if ((flags & O_DIRECT) && !is_stored(file)) {
     return file->type->mode == S_IFIFO ? missing("flags", O_DIRECT, EINVAL) : -EINVAL;
   }
   int changeable = CHANGEABLE_FLAGS | (can_signal(file) ? O_ASYNC : 0);

@@ -55,6 +55,7 @@ static void release_timer(File *file) {
 
 static const FileType event_type = {
     .size = sizeof(Counter),
+    .name = "eventfd",
     .read = read_counter,
     .write = write_counter,
     .poll = poll_counter,
@@ -62,6 +63,7 @@ static const FileType event_type = {
 
 static const FileType timer_type = {
     .size = sizeof(Counter),
+    .name = "timerfd",
     .read = read_counter,
     .poll = poll_counter,
     .release = release_timer,
@@ -80,6 +82,8 @@ SYSCALL(eventfd, unsigned count) {
 }
 
 SYSCALL(timerfd_create, clockid_t clock, int flags) {
+  // A container may not wake its host.
+  if (clock == CLOCK_REALTIME_ALARM || clock == CLOCK_BOOTTIME_ALARM) return -EPERM;
   if (clock != CLOCK_REALTIME && clock != CLOCK_MONOTONIC && clock != CLOCK_BOOTTIME) return -EINVAL;
   if (flags & ~(TFD_NONBLOCK | TFD_CLOEXEC)) return -EINVAL;
   Counter *counter = create_file(&timer_type, O_RDWR | flags);
@@ -97,7 +101,8 @@ SYSCALL(timerfd_gettime, int descriptor, struct itimerspec *setting) {
 }
 
 SYSCALL(timerfd_settime, int descriptor, int flags, const struct itimerspec *setting, struct itimerspec *previous) {
-  if (flags & ~TFD_TIMER_ABSTIME) return missing("flags", flags, EINVAL);
+  if (flags & ~(TFD_TIMER_ABSTIME | TFD_TIMER_CANCEL_ON_SET)) return -EINVAL;
+  if (flags & TFD_TIMER_CANCEL_ON_SET) return missing("flags", flags, EINVAL);
   Counter *counter = (Counter *)find_file(descriptor);
   if (counter == NULL) return -EBADF;
   if (counter->file.type != &timer_type) return -EINVAL;

@@ -39,10 +39,13 @@ void release_used_files(Thread *thread) {
   }
 }
 
-int handle_of(int descriptor) {
+long describe_file(const File *file) {
+  return file->handle != 0 ? file->handle : -(file->number << 16 | file->type->mode | S_IRUSR | S_IWUSR);
+}
+
+long handle_of(int descriptor) {
   const File *file = find_file(descriptor);
-  if (file == NULL) return 0;
-  return file->handle != 0 ? file->handle : -(int)(file->type->mode | S_IRUSR | S_IWUSR);
+  return file == NULL ? 0 : describe_file(file);
 }
 
 void install_at(Process *process, int descriptor, File *file, int flags) {
@@ -57,13 +60,18 @@ void install_at(Process *process, int descriptor, File *file, int flags) {
   process->descriptors[descriptor] = (Descriptor){file, flags & O_CLOEXEC};
 }
 
-static long install_from(int descriptor, File *file, int flags) {
-  while (find_file(descriptor) != NULL) descriptor++;
-  if (descriptor >= MAX_DESCRIPTORS) {
+long free_descriptor(int lowest) {
+  while (find_file(lowest) != NULL) lowest++;
+  return lowest < current->process->descriptor_limit ? lowest : -EMFILE;
+}
+
+static long install_from(int lowest, File *file, int flags) {
+  long descriptor = free_descriptor(lowest);
+  if (descriptor < 0) {
     release_file(file);
-    return -EMFILE;
+  } else {
+    install_at(current->process, descriptor, file, flags);
   }
-  install_at(current->process, descriptor, file, flags);
   return descriptor;
 }
 
@@ -74,12 +82,12 @@ long install(File *file, int flags) {
 long duplicate(int descriptor, int lowest, int flags) {
   File *file = find_file(descriptor);
   if (file == NULL) return -EBADF;
-  if (lowest < 0 || lowest >= MAX_DESCRIPTORS) return -EINVAL;
+  if (lowest < 0 || (lowest > 0 && lowest >= current->process->descriptor_limit)) return -EINVAL;
   file->references++;
   return install_from(lowest, file, flags);
 }
 
-SYSCALL(close, int descriptor) {
+long close_descriptor(int descriptor) {
   File *file = find_file(descriptor);
   if (file == NULL) return -EBADF;
   current->process->descriptors[descriptor] = (Descriptor){0};
@@ -87,6 +95,10 @@ SYSCALL(close, int descriptor) {
   if (file->handle != 0) NOTIFY(NOTICE_FILE_CLOSED, file->handle, current->process->id);
   release_file(file);
   return 0;
+}
+
+SYSCALL(close, int descriptor) {
+  return close_descriptor(descriptor);
 }
 
 long install_pair(File *first, File *second, int flags, int descriptors[2]) {
@@ -143,7 +155,7 @@ SYSCALL(dup, int descriptor) {
 
 SYSCALL(dup3, int from, int to, int flags) {
   if (from == to || (flags & ~O_CLOEXEC)) return -EINVAL;
-  if (find_file(from) == NULL || to < 0 || to >= MAX_DESCRIPTORS) return -EBADF;
+  if (find_file(from) == NULL || to < 0 || to >= current->process->descriptor_limit) return -EBADF;
   sys_close(to);
   return duplicate(from, to, flags);
 }

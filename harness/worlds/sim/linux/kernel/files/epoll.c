@@ -68,7 +68,8 @@ static void release_epoll(File *file) {
   while (!LIST_EMPTY(&epoll->all)) remove_watch(LIST_FIRST(&epoll->all));
 }
 
-static const FileType epoll_type = {.size = sizeof(Epoll), .poll = poll_epoll, .release = release_epoll};
+static const FileType epoll_type = {
+    .size = sizeof(Epoll), .name = "eventpoll", .poll = poll_epoll, .release = release_epoll};
 
 SYSCALL(epoll_create1, int flags) {
   if (flags & ~EPOLL_CLOEXEC) return -EINVAL;
@@ -96,16 +97,18 @@ static Watch *add_watch(Epoll *epoll, File *file, int descriptor) {
   return watch;
 }
 
+// EPOLLEXCLUSIVE promises only that at least one waiter wakes, and EPOLLWAKEUP concerns suspending the machine.
 static void set_interest(Watch *watch, const struct epoll_event *interest) {
   watch->interest = *interest;
   watch->interest.events |= EPOLLERR | EPOLLHUP;
   notify_watch(watch, poll_file(watch->file));
 }
 
-SYSCALL(epoll_ctl, int epoll_descriptor, int operation, int descriptor, const struct epoll_event *interest) {
+SYSCALL(epoll_ctl, int epoll_descriptor, int operation, int descriptor, const struct epoll_event *given) {
+  struct epoll_event interest;
   Epoll *epoll = (Epoll *)find_file(epoll_descriptor);
   File *file = find_file(descriptor);
-  if (operation != EPOLL_CTL_DEL && interest == NULL) return -EFAULT;
+  if (operation != EPOLL_CTL_DEL && !copy_checked(&interest, given, sizeof interest)) return -EFAULT;
   if (epoll == NULL || file == NULL) return -EBADF;
   if (file->type->poll == NULL) return -EPERM;
   if (epoll->file.type != &epoll_type || file == &epoll->file) return -EINVAL;
@@ -116,11 +119,13 @@ SYSCALL(epoll_ctl, int epoll_descriptor, int operation, int descriptor, const st
   case EPOLL_CTL_ADD:
     if (watch != NULL) return -EEXIST;
     if (is_watched_by(&epoll->file, file)) return -ELOOP;
-    set_interest(add_watch(epoll, file, descriptor), interest);
+    set_interest(add_watch(epoll, file, descriptor), &interest);
     return 0;
   case EPOLL_CTL_MOD:
+    if (interest.events & EPOLLEXCLUSIVE) return -EINVAL;
     if (watch == NULL) return -ENOENT;
-    set_interest(watch, interest);
+    if (watch->interest.events & EPOLLEXCLUSIVE) return -EINVAL;
+    set_interest(watch, &interest);
     return 0;
   case EPOLL_CTL_DEL:
     if (watch == NULL) return -ENOENT;
@@ -138,7 +143,11 @@ static int collect_events(Epoll *epoll, struct epoll_event *events, int room) {
     dequeue(watch);
     unsigned ready = poll_file(watch->file) & watch->interest.events;
     if (ready == 0) continue;
-    events[count++] = (struct epoll_event){ready, watch->interest.data};
+    if (!copy_checked(&events[count], &(struct epoll_event){ready, watch->interest.data}, sizeof *events)) {
+      enqueue(watch);
+      return count > 0 ? count : -EFAULT;
+    }
+    count++;
     if (watch->interest.events & EPOLLONESHOT) {
       watch->interest.events = 0;
     } else if (!(watch->interest.events & EPOLLET)) {
@@ -154,7 +163,7 @@ static long wait_until(int descriptor, struct epoll_event *events, int room, Dea
   if (epoll->file.type != &epoll_type || room <= 0) return -EINVAL;
   for (;;) {
     int count = collect_events(epoll, events, room);
-    if (count > 0 || time_left(deadline) == 0) return count;
+    if (count != 0 || time_left(deadline) == 0) return count;
     if (block(epoll, deadline, INTERRUPTIBLE) == -EINTR) return -EINTR;
   }
 }

@@ -23,17 +23,16 @@ typedef struct {
   const struct iovec *parts;
   size_t part_offset;
   size_t done, left;
-  long offset;      // in a file, or OWN_POSITION
-  int flags;        // MSG_*
-  Address *address; // a datagram's destination, or receives its source
-  Rights *rights;   // files to send with the first bytes
-  bool is_truncated;
+  long offset;    // in a file, or OWN_POSITION
+  int flags;      // MSG_*
+  int file_flags; // O_*, in addition to those of the file
 } Transfer;
 
 // Any function may be null.
 typedef struct {
   size_t size; // of the structure that begins with the `File`
   mode_t mode;
+  const char *name; // in /proc, if it has no mode
   long (*read)(File *file, Transfer *transfer);
   long (*write)(File *file, Transfer *transfer);
   unsigned (*poll)(File *file);
@@ -66,12 +65,17 @@ long install(File *file, int flags);
 long install_pair(File *first, File *second, int flags, int descriptors[2]);
 void install_at(Process *process, int descriptor, File *file, int flags);
 long duplicate(int descriptor, int lowest, int flags);
+long close_descriptor(int descriptor);
 File *find_file(int descriptor);
 // Like `find_file`, but keeps the file until the call returns, even if another thread closes it.
 File *use_file(int descriptor);
 void release_used_files(Thread *thread);
-// The handle of a stored file, the negative mode of any other, or 0 if the descriptor is not open.
-int handle_of(int descriptor);
+// The handle of a file of the file system. For any other, the negative of its number above its 16 bits of mode.
+long describe_file(const File *file);
+// The same, or 0 if the descriptor is not open.
+long handle_of(int descriptor);
+// Returns the lowest descriptor from `lowest` on that is not in use, or -EMFILE.
+long free_descriptor(int lowest);
 void inherit_descriptors(Process *child);
 void close_on_exec(void);
 void close_all_descriptors(void);
@@ -111,13 +115,23 @@ long control_owner(File *file, int command, long argument);
 void obey_file_command(const Record *command);
 
 // stored.c
-long install_stored_file(int handle, int flags);
+File *create_stored_file(int flags);
+bool is_stored(const File *file);
 
 // console.c
 void open_console(Process *process, bool prints);
+// Stream 0 discards the output.
+File *create_output(int stream);
+// Returns null for another kind of file.
+File *reopen_output(File *file);
 
 // pipe.c
-long control_pipe(File *file, int command, long size);
+File *open_named_pipe(long inode, int flags);
+// Returns null for another kind of file.
+File *reopen_pipe(File *file, int flags);
+// The part of `open` that waits, if the file is a named pipe. Returns 0 or the call's error.
+long await_other_end(File *file);
+long control_pipe(File *file, int command, unsigned size);
 
 // signalfd.c
 void announce_blocked_signal(void);

@@ -23,13 +23,15 @@ long await_file(File *file, int flags, Deadline deadline) {
 }
 
 static long poll_until(struct pollfd *entries, unsigned count, Deadline deadline) {
-  if (count > MAX_DESCRIPTORS) return -EINVAL;
+  if (count > (unsigned)current->process->descriptor_limit) return -EINVAL;
   for (;;) {
     long ready = 0;
     for (struct pollfd *entry = entries; entry < entries + count; entry++) {
       File *file = find_file(entry->fd);
       entry->revents = entry->fd < 0 ? 0 : POLLNVAL;
-      if (file != NULL) entry->revents = poll_file(file) & (entry->events | POLLERR | POLLHUP);
+      if (file != NULL && !(file->flags & O_PATH)) {
+        entry->revents = poll_file(file) & (entry->events | POLLERR | POLLHUP);
+      }
       if (entry->revents != 0) ready++;
     }
     if (ready > 0 || time_left(deadline) == 0) return ready;

@@ -3,39 +3,43 @@
 
 typedef long (*Direction)(File *file, Transfer *transfer);
 
-static long move(Direction direction, int descriptor, const struct iovec *parts, size_t count, long offset) {
+static long move(Direction direction, int descriptor, const struct iovec *parts, size_t count, long offset, int flags) {
+  // RWF_HIPRI only affects speed.
+  if (flags & ~(RWF_HIPRI | RWF_DSYNC | RWF_SYNC | RWF_APPEND)) {
+    // Many file systems refuse RWF_NOWAIT, so programs fall back to a call that may wait.
+    return flags == RWF_NOWAIT ? -EOPNOTSUPP : missing("flags", flags, EOPNOTSUPP);
+  }
   Transfer transfer;
   long error = begin_transfer(&transfer, parts, count);
   transfer.offset = offset;
+  transfer.file_flags = (flags & (RWF_DSYNC | RWF_SYNC) ? O_DSYNC : 0) | (flags & RWF_APPEND ? O_APPEND : 0);
   return error < 0 ? error : direction(use_file(descriptor), &transfer);
 }
 
 SYSCALL(readv, int descriptor, const struct iovec *parts, unsigned count) {
-  return move(read_file, descriptor, parts, count, OWN_POSITION);
+  return move(read_file, descriptor, parts, count, OWN_POSITION, 0);
 }
 
 SYSCALL(writev, int descriptor, const struct iovec *parts, unsigned count) {
-  return move(write_file, descriptor, parts, count, OWN_POSITION);
+  return move(write_file, descriptor, parts, count, OWN_POSITION, 0);
 }
 
 SYSCALL(preadv, int descriptor, const struct iovec *parts, unsigned count, long offset) {
-  return offset < 0 ? -EINVAL : move(read_file, descriptor, parts, count, offset);
+  return offset < 0 ? -EINVAL : move(read_file, descriptor, parts, count, offset, 0);
 }
 
 SYSCALL(pwritev, int descriptor, const struct iovec *parts, unsigned count, long offset) {
-  return offset < 0 ? -EINVAL : move(write_file, descriptor, parts, count, offset);
+  return offset < 0 ? -EINVAL : move(write_file, descriptor, parts, count, offset, 0);
 }
 
 SYSCALL(preadv2, int descriptor, const struct iovec *parts, unsigned count, long offset, long high, int flags) {
   (void)high;
-  if (flags != 0) return missing("flags", flags, EOPNOTSUPP);
-  return offset < OWN_POSITION ? -EINVAL : move(read_file, descriptor, parts, count, offset);
+  return offset < OWN_POSITION ? -EINVAL : move(read_file, descriptor, parts, count, offset, flags);
 }
 
 SYSCALL(pwritev2, int descriptor, const struct iovec *parts, unsigned count, long offset, long high, int flags) {
   (void)high;
-  if (flags != 0) return missing("flags", flags, EOPNOTSUPP);
-  return offset < OWN_POSITION ? -EINVAL : move(write_file, descriptor, parts, count, offset);
+  return offset < OWN_POSITION ? -EINVAL : move(write_file, descriptor, parts, count, offset, flags);
 }
 
 SYSCALL(read, int descriptor, void *bytes, size_t size) {

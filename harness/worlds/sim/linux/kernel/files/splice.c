@@ -1,4 +1,5 @@
-// Copies from one descriptor to another.
+// Copies from one descriptor to another. This also works for devices and across mounts, where Linux makes the program
+// fall back to read and write.
 #include "files.h"
 
 #define PIECE_SIZE ((size_t)64 << 10)
@@ -33,9 +34,9 @@ static long copy_piece(End source, End target, struct iovec piece, int flags) {
 }
 
 static long copy(End source, End target, size_t size, int flags) {
-  if (source.file == NULL || target.file == NULL) return -EBADF;
   if ((source.offset != NULL && *source.offset < 0) || (target.offset != NULL && *target.offset < 0)) return -EINVAL;
-  bool goes_on = source.file->handle != 0 && target.file->type->mode != S_IFIFO;
+  if (is_stored(target.file) && (target.file->flags & O_APPEND)) return -EINVAL;
+  bool goes_on = is_stored(source.file) && target.file->type->mode != S_IFIFO;
   void *bytes = allocate(PIECE_SIZE);
   long done = 0, result;
   do {
@@ -47,17 +48,25 @@ static long copy(End source, End target, size_t size, int flags) {
 }
 
 SYSCALL(sendfile, int to, int from, long *offset, size_t size) {
-  if (handle_of(from) < 0) return -EINVAL;
-  return copy((End){use_file(from), offset}, (End){use_file(to), NULL}, size, 0);
+  End source = {use_file(from), offset}, target = {use_file(to), NULL};
+  if (source.file == NULL || target.file == NULL) return -EBADF;
+  return is_stored(source.file) ? copy(source, target, size, 0) : -EINVAL;
 }
 
 SYSCALL(copy_file_range, int from, long *from_offset, int to, long *to_offset, size_t size, unsigned flags) {
-  if (flags != 0 || handle_of(from) < 0 || handle_of(to) < 0) return -EINVAL;
-  return copy((End){use_file(from), from_offset}, (End){use_file(to), to_offset}, size, 0);
+  End source = {use_file(from), from_offset}, target = {use_file(to), to_offset};
+  if (source.file == NULL || target.file == NULL) return -EBADF;
+  if (flags != 0 || !is_stored(source.file) || !is_stored(target.file)) return -EINVAL;
+  if (target.file->flags & O_APPEND) return -EBADF;
+  // Linux refuses ranges that overlap, but only the simulator knows the positions.
+  if (source.file == target.file && from_offset == NULL && to_offset == NULL && size > 0) return -EINVAL;
+  return copy(source, target, size, 0);
 }
 
+// The other flags are hints.
 SYSCALL(splice, int from, long *from_offset, int to, long *to_offset, size_t size, unsigned flags) {
   End source = {use_file(from), from_offset}, target = {use_file(to), to_offset};
+  if (flags & ~(SPLICE_F_MOVE | SPLICE_F_NONBLOCK | SPLICE_F_MORE | SPLICE_F_GIFT)) return -EINVAL;
   if (source.file == NULL || target.file == NULL) return -EBADF;
   if (source.file->type->mode != S_IFIFO && target.file->type->mode != S_IFIFO) return -EINVAL;
   return copy(source, target, size, flags & SPLICE_F_NONBLOCK ? MSG_DONTWAIT : 0);

@@ -1,5 +1,6 @@
 // Files of the file system. The simulator has their contents and positions.
 #include "files.h"
+#include <sys/mman.h>
 
 static long next_offset(const Transfer *transfer) {
   return transfer->offset == OWN_POSITION ? OWN_POSITION : transfer->offset + (long)transfer->done;
@@ -8,7 +9,7 @@ static long next_offset(const Transfer *transfer) {
 static long read_stored(File *file, Transfer *transfer) {
   for (;;) {
     size_t size = MIN(transfer->left, MAX_CHUNK);
-    NOTIFY(NOTICE_READ, file->handle, next_offset(transfer), size, (transfer->flags & MSG_PEEK) != 0);
+    NOTIFY(NOTICE_READ, file->handle, next_offset(transfer), size, (transfer->flags & MSG_PEEK) != 0, file->flags);
     const Record *reply = ask_simulator();
     if (reply->values[0] < 0) return done_or(transfer, reply->values[0]);
     if (!give_bytes(transfer, reply->bytes, reply->size)) return done_or(transfer, -EFAULT);
@@ -19,7 +20,7 @@ static long read_stored(File *file, Transfer *transfer) {
 static long write_stored(File *file, Transfer *transfer) {
   while (transfer->left > 0) {
     long size = MIN(transfer->left, MAX_CHUNK);
-    Values values = VALUES(file->handle, next_offset(transfer), file->flags, current->id);
+    Values values = VALUES(file->handle, next_offset(transfer), file->flags | transfer->file_flags, current->id);
     if (!take_into_notice(transfer, NOTICE_WRITE, values, size)) return done_or(transfer, -EFAULT);
     long written = await_result(ask_simulator());
     if (written < size) {
@@ -41,8 +42,41 @@ static const FileType stored_type = {
     .release = release_stored,
 };
 
-long install_stored_file(int handle, int flags) {
-  File *file = create_file(&stored_type, flags & ~(O_CREAT | O_EXCL | O_TRUNC | O_NOCTTY));
-  file->handle = handle;
-  return install(file, flags);
+File *create_stored_file(int flags) {
+  return create_file(&stored_type, flags);
+}
+
+bool is_stored(const File *file) {
+  return file->type == &stored_type;
+}
+
+static long open_file(void) {
+  // Without a descriptor, no file may be created or truncated.
+  if (free_descriptor(0) < 0) return -EMFILE;
+  long descriptor = forward_current_call();
+  if (descriptor < 0) return descriptor;
+  long error = await_other_end(use_file(descriptor));
+  if (error == 0) return descriptor;
+  close_descriptor(descriptor);
+  return error;
+}
+
+SYSCALL(open, void) {
+  return open_file();
+}
+
+SYSCALL(openat, void) {
+  return open_file();
+}
+
+SYSCALL(creat, void) {
+  return open_file();
+}
+
+SYSCALL(msync, unsigned long address, size_t size) {
+  long result = forward_current_call();
+  if (result < 0 || size == 0) return result;
+  // The mapped parts are synced even if the range has holes. This advice has no effect, but finds those.
+  bool is_program_range = address <= KERNEL_CODE && size <= KERNEL_CODE - address;
+  return is_program_range && HOST(madvise, address, size, MADV_NORMAL) == 0 ? 0 : -ENOMEM;
 }

@@ -65,13 +65,13 @@ long done_or(const Transfer *transfer, long error) {
 }
 
 long broken_pipe(const Transfer *transfer) {
-  if (!(transfer->flags & MSG_NOSIGNAL)) signal_thread(current, (Signal){SIGPIPE, SI_USER, current->process->id, 0});
+  if (!(transfer->flags & MSG_NOSIGNAL)) signal_thread(current, own_signal(SIGPIPE, SI_USER));
   return done_or(transfer, -EPIPE);
 }
 
 static long check_access(const File *file, const Transfer *transfer, int wrong_mode) {
   if (file == NULL || (file->flags & O_PATH)) return -EBADF;
-  if (transfer->offset != OWN_POSITION && file->handle == 0) return -ESPIPE;
+  if (transfer->offset != OWN_POSITION && !is_stored(file)) return -ESPIPE;
   return (file->flags & O_ACCMODE) == wrong_mode ? -EBADF : 0;
 }
 

@@ -45,6 +45,50 @@ CASE(pipes) {
   SHOW(write(ends[1], "x", 1));
 }
 
+CASE(named_pipes) {
+  SHOW(mkfifo("p", 0666));
+  SHOW(open("p", O_WRONLY | O_NONBLOCK));
+  int reader = SHOW(open("p", O_RDONLY | O_NONBLOCK));
+  SHOW(events_of(reader));
+  show_read(reader, 1);
+  int writer = SHOW(open("p", O_WRONLY | O_TRUNC));
+  show_read(reader, 1);
+  SHOW(write(writer, "abc", 3));
+  SHOW(lseek(writer, 0, SEEK_SET));
+  SHOW(pread(reader, buffer, 1, 0));
+  close(writer);
+  SHOW(events_of(reader));
+  show_read(reader, 1);
+  close(reader);
+  int both = open("p", O_RDWR | O_NONBLOCK);
+  show_read(both, 9);
+  SHOW(write(both, "d", 1));
+  SHOW(events_of(both));
+  close(both);
+  pid_t child = fork();
+  if (child == 0) _exit(write(open("p", O_WRONLY), "child", 5));
+  show_file("p");
+  SHOW(status_of(child));
+}
+
+CASE(reopened) {
+  int ends[2], sockets[2];
+  struct stat by_path, by_descriptor;
+  SHOW(pipe(ends) + socketpair(AF_UNIX, SOCK_STREAM, 0, sockets) + eventfd(0, 0));
+  int reader = SHOW(open("/dev/fd/3", O_RDONLY | O_NONBLOCK));
+  SHOW(stat("/dev/fd/4", &by_path) + fstat(reader, &by_descriptor));
+  SHOW(by_path.st_ino == by_descriptor.st_ino && S_ISFIFO(by_path.st_mode));
+  SHOW(fcntl(ends[0], F_GETFL) & O_NONBLOCK);
+  SHOW(write(open("/dev/fd/3", O_WRONLY), "abc", 3));
+  show_read(reader, 9);
+  SHOW(open("/dev/fd/5", O_RDWR));
+  const char *links[] = {"/dev/fd/3", "/dev/fd/5", "/dev/fd/7"};
+  for (int i = 0; i < 3; i++) {
+    buffer[readlink(links[i], buffer, 99)] = '\0';
+    printf("%.*s\n", (int)strcspn(buffer, "0123456789"), buffer);
+  }
+}
+
 static void show_sigio(void) {
   sigset_t set;
   sigemptyset(&set);
