@@ -14,11 +14,15 @@ export const unsupported = (what: string, why: string): HarnessError =>
     hint: 'Remove it, or run this test on containers with `-w docker`.',
   });
 
-/** The arguments after the program's name. Like the images' entry points, this accepts a command without the name. */
+/** Like the images' entry points, this accepts a command without the server's name. */
+export const startsServer = (names: readonly string[], [first = '-']: readonly string[]): boolean =>
+  names.includes(posix.basename(first)) || first.startsWith('-') || first.endsWith('.conf');
+
+/** The arguments after the program's name. */
 export function argumentsAfter(names: readonly string[], command: readonly string[] = []): readonly string[] {
   const [first = '-'] = command;
   if (names.includes(posix.basename(first))) return command.slice(1);
-  if (first.startsWith('-') || first.endsWith('.conf')) return command;
+  if (startsServer(names, command)) return command;
   throw unsupported(`The command \`${command.join(' ')}\``, `only ${names[0]} itself can run`);
 }
 

@@ -124,12 +124,19 @@ test.each<[Settings, ServiceProgram]>([
   [built('FROM python\nCMD ["python", "app.py"]'), {}],
   [{ image: 'node:lts-slim', command: ['/app/server'] }, {}],
   [{ image: 'redis' }, { server: 'linux' }],
+  [{ image: 'postgres:15', entrypoint: ['bash', '-c', 'pg_basebackup && exec postgres'] }, {}],
+  [{ image: 'node:lts-slim', command: ['/app/server'], mounts: [{ from: process.execPath, to: '/app/server' }] }, {}],
 ])('any other container runs its own Linux program (%#)', (container, program) => {
   expect(plan(container, { ...program, ignore: ['inotify_init1'] })).toMatchObject({
     kind: 'linux',
     ignoredGaps: ['inotify_init1'],
   });
   expect(refusalOf(() => plan(container, { ...program, args: [] }))).toContain('`args` does not apply');
+});
+
+test('the image of a server runs as a Linux program only if it starts something else', () => {
+  expect(plan({ image: 'redis:7', command: ['redis-sentinel', '/etc/sentinel.conf'] }).kind).toBe('linux');
+  expect(plan({ image: 'redis:7', entrypoint: ['/start.sh'] }, { ignore: ['entrypoint'] }).kind).toBe('redis');
 });
 
 describe('a refusal', () => {

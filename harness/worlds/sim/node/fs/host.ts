@@ -1,5 +1,5 @@
 /** Reads this machine's disk. A path that leads through a file, or through a folder that cannot be read, does not exist. */
-import { lstatSync, readdirSync, type Stats, statSync } from 'node:fs';
+import { closeSync, lstatSync, openSync, readdirSync, readSync, type Stats, statSync } from 'node:fs';
 
 export function hostStats(path: string, followsLinks = true): Stats | undefined {
   try {
@@ -12,6 +12,16 @@ export function hostStats(path: string, followsLinks = true): Stats | undefined 
 export const isOnHost = (path: string): boolean => hostStats(path, false) !== undefined;
 
 export const isHostFile = (path: string): boolean => hostStats(path)?.isFile() === true;
+
+export function hostFileStartsWith(path: string, text: string): boolean {
+  const [start, file] = [Buffer.alloc(text.length), openSync(path, 'r')];
+  try {
+    readSync(file, start);
+    return start.toString('latin1') === text;
+  } finally {
+    closeSync(file);
+  }
+}
 
 export function hostNames(folder: string): string[] {
   try {

@@ -1,6 +1,7 @@
 /** Finds the Node.js programs behind a container's command, through launchers, package managers and scripts. */
 import { basename, dirname, join, resolve } from 'node:path';
 import { defaultPath } from '#harness/worlds/common/dockerfile';
+import { hostFileStartsWith } from '../../node/fs/host.ts';
 import { packageManagers, stepsOfPackageManager } from './package-managers.ts';
 import { type Interpreter, type Place, pathIn, type Steps } from './place.ts';
 import { stepsOfScript, UnknownProgram } from './shell.ts';
@@ -39,6 +40,8 @@ export const stepsOfCommand: Interpreter = (words, place) => {
   const file = findExecutable(first, place);
   if (file === undefined)
     throw new UnknownProgram(`starts \`${first}\`, which is no Node.js program or script on this machine`);
+  if (isCompiled(place.files.sourceOf(file)))
+    throw new UnknownProgram(`starts \`${first}\`, which is a compiled program`);
   const text = place.files.readText(file);
   // pnpm installs a script in place of a link.
   const [, target] = (basename(dirname(file)) === '.bin' && /exec node +"\$basedir\/([^"]+)"/.exec(text)) || [];
@@ -49,6 +52,10 @@ export const stepsOfCommand: Interpreter = (words, place) => {
     .filter((word) => word !== '-S') ?? ['sh'];
   return stepsOfCommand([...interpreter, file, ...rest], { ...place, depth: place.depth + 1 });
 };
+
+/** A server's binary can have hundreds of megabytes, so it must not be read as text. */
+const isCompiled = (source: string | undefined): boolean =>
+  source !== undefined && hostFileStartsWith(source, '\x7fELF');
 
 export function findExecutable(name: string, { env, cwd, files }: Place): string | undefined {
   const folders = name.includes('/') ? [cwd] : (env.PATH ?? defaultPath).split(':');
