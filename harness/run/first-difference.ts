@@ -11,6 +11,7 @@ import { createSimWorld } from '../worlds/sim/world.ts';
 import type { WorldFactory } from './run.ts';
 
 const pairs = 5;
+const pairsOfService = 2;
 /** Bounds the memory of a trace. A typical run has tens of thousands of events. */
 const maxEvents = 1_000_000;
 
@@ -40,11 +41,11 @@ export async function firstDifferenceOfService(run: (createWorld: WorldFactory) 
     return events;
   };
   const first = await eventsOfRun();
-  for (let pair = 0; pair < pairs; pair++) {
+  for (let pair = 0; pair < pairsOfService; pair++) {
     const difference = differenceOfEvents(first, await eventsOfRun(), mask);
     if (difference !== undefined) return difference;
   }
-  return `${pairs + 1} more executions were identical, so the first differing event is unknown`;
+  return `${pairsOfService + 1} more executions were identical, so perhaps a driver does something only on its first use`;
 }
 
 interface Traced {

@@ -13,12 +13,14 @@ export const heartbeatMs = 1000;
 
 /** Returns the function that ends it. */
 export function startHeartbeat(recorder: Recorder, listener: (text: string) => void): () => void {
+  let beats = 0;
   const timer = realInterval(() => {
+    beats++;
     const { operations } = recorder.soFar();
     const last = operations.at(-1);
     listener(
       last === undefined
-        ? 'starting'
+        ? `starting, for ${formatDuration(beats * heartbeatMs * 1e6)} so far`
         : `${counted(operations.length, 'operation')}, ${formatDuration(last.calledAt)} into the run${ofTrial(recorder.soFar())}`,
     );
   }, heartbeatMs).unref();

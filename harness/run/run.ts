@@ -42,14 +42,18 @@ async function execute(config: RunConfig, secrets?: Secrets): Promise<FullRunRes
     milliseconds: performance.now() - startedAt,
     interrupted: false,
   });
+  const beat = (): (() => void) | undefined => config.heartbeat && startHeartbeat(prepared.recorder, config.heartbeat);
+  // Containers report their own start.
+  let endHeartbeat = config.world === 'sim' ? beat() : undefined;
   let world: World;
   try {
     world = await startWorld(prepared);
   } catch (error) {
+    endHeartbeat?.();
     if (endsOnlyTrial(error, prepared, false)) return stopped(error, 0);
     throw error;
   }
-  const endHeartbeat = config.heartbeat && startHeartbeat(prepared.recorder, config.heartbeat);
+  endHeartbeat ??= beat();
   try {
     const performed = await perform(prepared, world);
     // Checking can be slow and needs no live system, so the world is closed first.

@@ -26,7 +26,7 @@ it('a trial that takes far more CPU time than its peers is stopped, and names th
   );
   let [usedMs, msPerCheck] = [0, 0];
   const budget = createBudget(
-    { trials: 5, cpuMs: 500, rounds: 10, successes: 500 },
+    { trials: 5, cpuMs: 500, startMs: 0, simulated: 0, rounds: 10, successes: 500 },
     undefined,
     () => (usedMs += msPerCheck),
   );

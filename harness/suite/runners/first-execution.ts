@@ -3,6 +3,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunResult } from '../../core/model/finding.ts';
 import type { NodeId } from '../../core/model/types.ts';
+import { seedText } from '../../core/util/random.ts';
 import { listLogs, logsName, type RunStore } from '../../histories/store.ts';
 
 export interface Execution {
@@ -41,6 +42,13 @@ export function asUnrepeatable<Run extends RunResult>(run: Run, difference: stri
   return { ...run, verdicts, unrepeatable: difference };
 }
 
+const whyUnrepeatable =
+  'That is no fault of the service: the cause is a gap of the simulator, or state in the config file or a driver that outlives a run.';
+
 /** The error for a run of a service that has passed, but does not repeat. It has no replay command. */
 export const describeUnrepeatable = (difference: string): string =>
-  `${difference}. This run cannot be replayed or shrunk. Remove the cause, or test the service on containers.`;
+  `${difference}. This run cannot be replayed or shrunk. ${whyUnrepeatable} Test the service on containers, or remove that state.`;
+
+/** What a search says about such a trial. Its passes stand, because each execution was checked. */
+export const unrepeatedTrial = (seed: number, difference: string): string =>
+  `a failure might not replay, because the trial with seed ${seedText(seed)} did not repeat (${difference}). ${whyUnrepeatable.slice(0, -1)}`;

@@ -160,6 +160,7 @@ export async function record(
   if (first !== undefined) return unrepeatable(first, differs);
   if (failedAgain !== undefined) return unrepeatable({ run: failedAgain }, differs);
   if (run.valid === 'invalid') return save(session, asUnrepeatable(run, differs), name, { lines });
+  if (passed !== undefined) return save(session, { ...run, unrepeatable: differs }, name, { lines });
   noteError(session, { seed, message: describeUnrepeatable(differs) });
   return undefined;
 }

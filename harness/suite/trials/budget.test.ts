@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { allowedMs, noEffort } from './budget.ts';
 import { startCpuClock } from './cpu-time.ts';
 
-const peers = { trials: 10, cpuMs: 10_000, rounds: 10, successes: 1000 };
+const peers = { ...noEffort, trials: 10, cpuMs: 10_000, rounds: 10, successes: 1000 };
 
 it.each([
   ['a trial like its peers', { rounds: 1, successes: 100 }, 30_000],

@@ -5,7 +5,7 @@
 import { episodesOf } from '../../core/measure/episodes.ts';
 import { formatDuration, percent } from '../../core/measure/format.ts';
 import { isOk } from '../../core/measure/outcomes.ts';
-import type { History, NodeId } from '../../core/model/types.ts';
+import type { History, Nanos, NodeId } from '../../core/model/types.ts';
 import type { EventWatch } from '../../core/model/world.ts';
 import { BusyNode } from '../../core/util/errors.ts';
 import { realMs, startCpuClock } from './cpu-time.ts';
@@ -25,13 +25,18 @@ export const workIn = (history: History): Work => ({
 export interface Effort extends Work {
   readonly trials: number;
   readonly cpuMs: number;
+  /** The part of `cpuMs` before the nodes were ready. */
+  readonly startMs: number;
+  readonly simulated: Nanos;
 }
 
-export const noEffort: Effort = { trials: 0, cpuMs: 0, rounds: 0, successes: 0 };
+export const noEffort: Effort = { trials: 0, cpuMs: 0, startMs: 0, simulated: 0, rounds: 0, successes: 0 };
 
 export const addEfforts = (a: Effort, b: Effort): Effort => ({
   trials: a.trials + b.trials,
   cpuMs: a.cpuMs + b.cpuMs,
+  startMs: a.startMs + b.startMs,
+  simulated: a.simulated + b.simulated,
   rounds: a.rounds + b.rounds,
   successes: a.successes + b.successes,
 });
@@ -65,7 +70,8 @@ export function allowedMs(peers: Effort, { rounds, successes }: Work, startMs: n
 export interface Budget {
   /** @throws BusyNode if the trial must stop */
   readonly watch: EventWatch;
-  usedMs(): number;
+  /** What the trial with this history has done and cost. */
+  effortOf(history: History): Effort;
 }
 
 export function createBudget(peers: Effort, stuck?: StuckEvent, usedMs = startCpuClock()): Budget {
@@ -88,7 +94,16 @@ export function createBudget(peers: Effort, stuck?: StuckEvent, usedMs = startCp
     const cost = `${formatDuration(1e6 * used)} of CPU time${usual}`;
     throw new BusyNode(`${describeBusiest(msByNode)} of ${cost}.`, lookAtLog);
   };
-  return { watch, usedMs };
+  return {
+    watch,
+    effortOf: (history) => ({
+      trials: 1,
+      cpuMs: usedMs(),
+      startMs: startMs ?? 0,
+      simulated: history.endedAt,
+      ...workIn(history),
+    }),
+  };
 }
 
 const lookAtLog = 'Look in its log for a loop, or for a flood of messages.';

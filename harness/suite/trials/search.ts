@@ -14,6 +14,7 @@ import { seedOf } from '../../run/run-config.ts';
 import { whyInconclusive } from '../results/conclude.ts';
 import { addVerified, noneVerified, noSearch, verifiedOf, withoutFiles } from '../results/runs.ts';
 import type { TestRuns } from '../results/test-result.ts';
+import { unrepeatedTrial } from '../runners/first-execution.ts';
 import type { SimOptions } from '../runners/session.ts';
 import { KeptTrials, type TrialStore } from './kept-trials.ts';
 import type { Trial } from './trial.ts';
@@ -45,10 +46,15 @@ export interface TrialRunner extends TrialStore {
 export interface TrialRequest {
   readonly seed: number;
   readonly timeLeft: Nanos;
+  /** In the simulator, a trial that passes is executed again, to see whether a failure would replay. */
+  readonly twice?: boolean;
   /** Aborted when the search needs no further result. */
   readonly ended: AbortSignal;
   heartbeat(doing?: string): void;
 }
+
+/** One in this many trials is executed twice. So is the one that the report shows. */
+const repeatsEvery = 40;
 
 /** A search with fewer successful operations is inconclusive: it shows less than a scripted scenario does. */
 const minSuccesses = 100;
@@ -72,6 +78,7 @@ export async function searchByTrials(
   // Each concurrent trial adds a listener, which could exceed the number at which Node.js warns.
   setMaxListeners(0, end.signal);
   let begun = 0;
+  let hasDiffered = false;
   let totals = noTrials;
   let verified = noneVerified;
   const kept = new KeptTrials(runner, known);
@@ -94,13 +101,19 @@ export async function searchByTrials(
     job.announce(`failed ${when}: ${anomaliesTitle([...new Set(firsts)])}`);
     if (stopsAtFailure) end.abort();
   }
+  function noteUnrepeated(seed: number, difference: string): void {
+    if (!hasDiffered) totals = addTrials(totals, { ...noTrials, caveats: [unrepeatedTrial(seed, difference)] });
+    hasDiffered = true;
+  }
   async function runLane(): Promise<void> {
     while (hasMore()) {
       const seed = seedOf(baseSeed, begun++ * shard.of + shard.index - 1);
-      const trial = await runner.perform({ seed, timeLeft: timeLeft(), ended: end.signal, heartbeat });
+      const twice = !hasDiffered && begun % repeatsEvery === 0;
+      const trial = await runner.perform({ seed, timeLeft: timeLeft(), twice, ended: end.signal, heartbeat });
       if (trial === undefined) return end.abort();
       totals = addTrials(totals, trial.totals);
       if ('run' in trial) add(trial);
+      if ('run' in trial && trial.differs !== undefined) noteUnrepeated(seed, trial.differs);
       heartbeat();
     }
   }
@@ -131,6 +144,8 @@ export async function searchByTrials(
     told.push(...failures.map((name) => ({ ...name, trials: 1, foundAfterMs: milliseconds, run: sample })));
     totals = { ...totals, failed: 1 };
   }
+  if (sample?.valid !== 'invalid' && sample?.unrepeatable !== undefined)
+    noteUnrepeated(sample.seed, sample.unrepeatable);
   const shown = told[0]?.run ?? undecided[0] ?? sample;
   return {
     search: {

@@ -5,7 +5,14 @@ import type { Pool } from '../workers/pool.ts';
 import { simulatedTrials } from './simulated.ts';
 
 function perform(run: () => Promise<object>, ended = new AbortController().signal) {
-  const options = { target: {}, pattern: {}, test: { expect: {} }, errors: [], signal: new AbortController().signal };
+  const options = {
+    target: {},
+    pattern: {},
+    overrides: {},
+    test: { expect: {} },
+    errors: [],
+    signal: new AbortController().signal,
+  };
   const trials = simulatedTrials({ width: 1, run } as unknown as Pool, options as unknown as SimOptions);
   return trials.perform({ seed: 1, timeLeft: seconds(10), ended, heartbeat() {} });
 }

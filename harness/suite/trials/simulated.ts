@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
 import type { RunResult } from '../../core/model/finding.ts';
+import type { Nanos } from '../../core/model/types.ts';
 import { defined } from '../../core/util/defined.ts';
 import { seedText } from '../../core/util/random.ts';
 import {
@@ -16,6 +17,7 @@ import { shrinkBySteps } from '../shrink/by-steps.ts';
 import type { Pool } from '../workers/pool.ts';
 import type { TaskResult } from '../workers/task.ts';
 import { addEfforts, type Effort, noEffort } from './budget.ts';
+import { lengthOfTrial } from './length.ts';
 import type { TrialRunner } from './search.ts';
 import type { Trial } from './trial.ts';
 
@@ -25,15 +27,27 @@ const overtimeMs = 5000;
 export function simulatedTrials(pool: Pool, options: SimOptions): TrialRunner {
   const session = createSession(pool, options);
   const failedTrials = new Map<number, Trial>();
+  const { overrides } = options;
+  const drawsRounds = overrides.isTrial === true && (overrides.rounds ?? overrides.duration) === undefined;
+  /** The simulated time of each trial that was made longer, by its seed. */
+  const lengths = new Map<number, Nanos>();
+  const optionsFor = (seed: number): SimOptions => ({
+    ...options,
+    overrides: { ...overrides, ...defined({ duration: lengths.get(seed) }) },
+  });
   let peers = noEffort;
   let shrunk = 0;
   const nameOf = ({ seed }: RunResult): string => `fixed.${seedText(seed)}`;
   return {
     width: pool.width,
     shortestTrial: 0,
-    async perform({ seed, ended, heartbeat }) {
-      const own = createSession(pool, { ...options, errors: [], heartbeat: () => ended.aborted || heartbeat() });
-      const result = await unlessAbandoned(performTrial(own, seed, peers), ended);
+    async perform({ seed, timeLeft, twice = false, ended, heartbeat }) {
+      const length = drawsRounds ? lengthOfTrial(peers, timeLeft) : undefined;
+      if (length !== undefined) lengths.set(seed, length);
+      // Until a trial has ended, the search has no other progress to show.
+      const beat = (doing: string): unknown => ended.aborted || heartbeat(peers.trials === 0 ? doing : undefined);
+      const own = createSession(pool, { ...optionsFor(seed), errors: [], heartbeat: beat });
+      const result = await unlessAbandoned(performTrial(own, { seed, peers, twice }), ended);
       options.errors.push(...own.options.errors);
       if (result?.kind !== 'trial') return undefined;
       peers = addEfforts(peers, result.effort ?? noEffort);
@@ -48,7 +62,8 @@ export function simulatedTrials(pool: Pool, options: SimOptions): TrialRunner {
       if (run.hash === undefined && run.file !== undefined) return run;
       const first = failedTrials.get(run.seed);
       const earlier = first === undefined ? { passed: run } : { first };
-      return record(session, run, { name: nameOf(run), ...defined({ hash: run.hash }), ...earlier });
+      const own = createSession(pool, optionsFor(run.seed));
+      return record(own, run, { name: nameOf(run), ...defined({ hash: run.hash }), ...earlier });
     },
     async shrink({ run: { history, seed, hash, unrepeatable }, anomaly, signature }) {
       if (history === undefined || hash === undefined || unrepeatable !== undefined) return undefined;
@@ -62,8 +77,11 @@ export function simulatedTrials(pool: Pool, options: SimOptions): TrialRunner {
   };
 }
 
-async function performTrial(session: Session, seed: number, peers: Effort): Promise<TaskResult | undefined> {
-  const task = { kind: 'trial', ...session.base, seed, peers } as const;
+async function performTrial(
+  session: Session,
+  trial: { seed: number; peers: Effort; twice: boolean },
+): Promise<TaskResult | undefined> {
+  const task = { kind: 'trial', ...session.base, ...trial } as const;
   const result = await attempt(session, task);
   return result?.kind === 'stuck' ? attempt(session, { ...task, stuck: result.event }) : result;
 }

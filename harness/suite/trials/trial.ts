@@ -20,6 +20,8 @@ export interface Trial extends Execution {
   readonly totals: TrialTotals;
   /** Its kinds of round and of fault, which tell roughly what it did. */
   readonly moves?: string;
+  /** How a second execution has differed, although both have passed. */
+  readonly differs?: string;
 }
 
 export const trialOf = (run: RunResult, history: History): Trial => ({

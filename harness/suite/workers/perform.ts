@@ -30,7 +30,7 @@ import { tryFaultPlans } from '../search/fault-plans.ts';
 import { failedAt, runScript } from '../shrink/seeded-script.ts';
 import { type ShrinkProgress, shrink } from '../shrink/shrink.ts';
 import { measureRecovery } from '../stability.ts';
-import { createBudget, workIn } from '../trials/budget.ts';
+import { createBudget } from '../trials/budget.ts';
 import { type Trial, trialOf } from '../trials/trial.ts';
 import type { Batch, CrashResult, Planned, ProgressListener, SharedRun, Task, TaskResult } from './task.ts';
 
@@ -151,7 +151,19 @@ async function record(context: Context, task: TaskOf<'record'>): Promise<TaskRes
   return { kind: 'record', run: result, ...(brief ? {} : { lines }), ...defined({ differs, failedAgain }) };
 }
 
-async function trial(context: Context, { seed, limitMs, peers, stuck }: TaskOf<'trial'>): Promise<TaskResult> {
+async function trial(context: Context, task: TaskOf<'trial'>): Promise<TaskResult> {
+  const first = await executeTrial(context, task);
+  if (task.twice !== true || first.kind !== 'trial' || first.run.valid !== 'valid') return first;
+  const again = await executeTrial(context, task);
+  // A repetition that was stopped has no hash to compare.
+  if (again.kind !== 'trial' || again.run.hash === undefined) return again;
+  const hasSameEvents = again.run.hash === first.run.hash;
+  const differs = hasSameEvents ? differenceInVerdicts(first.run, again.run) : await describeDifference(context, task);
+  if (differs === undefined) return first;
+  return again.run.valid === 'valid' ? { ...first, differs } : { ...again, run: asUnrepeatable(again.run, differs) };
+}
+
+async function executeTrial(context: Context, { seed, limitMs, peers, stuck }: TaskOf<'trial'>): Promise<TaskResult> {
   const timeout = limitMs === undefined ? undefined : AbortSignal.timeout(limitMs);
   const signal = timeout && context.signal ? AbortSignal.any([timeout, context.signal]) : (timeout ?? context.signal);
   const budget = peers && createBudget(peers, stuck);
@@ -167,7 +179,7 @@ async function trial(context: Context, { seed, limitMs, peers, stuck }: TaskOf<'
   if ('kind' in result) return timeout?.aborted ? { kind: 'overdue' } : result;
   const { history, interrupted: _, ...run } = withFewAnomalies(result);
   const isPeer = run.hash !== undefined && run.valid !== 'unknown';
-  const effort = !isPeer ? undefined : budget && { trials: 1, cpuMs: budget.usedMs(), ...workIn(history) };
+  const effort = !isPeer ? undefined : budget?.effortOf(history);
   const evidence = run.valid !== 'valid' && { run: { ...run, history }, logs: readLogs() };
   return { kind: 'trial', ...trialOf(run, history), ...evidence, ...defined({ effort }) };
 }

@@ -52,6 +52,8 @@ export type Task = TaskBase &
         /** What the trials so far have cost. This one is stopped if it costs far more. */
         readonly peers?: Effort;
         readonly stuck?: StuckEvent;
+        /** If it passes, a second execution must be the same. */
+        readonly twice?: boolean;
       }
     | ({ readonly kind: 'shrink' } & ShrinkTask)
     | {
