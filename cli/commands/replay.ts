@@ -39,16 +39,17 @@ import type { History, WorldKind } from '../../harness/core/model/types.ts';
 import { mustPass, variantLabel, variantOf } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { historyName, readHistory } from '../../harness/histories/store.ts';
-import { checkReplayedFaults, injectedOf } from '../../harness/run/cross-backend-replay.ts';
+import { injectedOf } from '../../harness/run/cross-backend-replay.ts';
 import { findTest } from '../../harness/run/registry.ts';
-import { type Origin, replay as replayRun } from '../../harness/run/replay.ts';
+import type { Origin } from '../../harness/run/replay.ts';
 import { type Overrides, withKnown } from '../../harness/run/run-config.ts';
 import { findingOfRuns } from '../../harness/suite/results/single-runs.ts';
-import { storedRun } from '../../harness/suite/runners/stored-run.ts';
 import { createBudget, noEffort } from '../../harness/suite/trials/budget.ts';
 import type { BreakFlags } from '../replay/breakpoint.ts';
+import { openCallLog } from '../replay/call-log.ts';
 import { episodeToRepeat, noEpisodes, playingStored } from '../replay/episode.ts';
 import { argumentsOf, inWorld, namedRun, type OriginFlags, recordedRun } from '../replay/origin.ts';
+import { play } from '../replay/play.ts';
 import { refuseOptions, refuseWorld } from '../replay/refusals.ts';
 import { createReplayCheck } from '../replay/replay-check.ts';
 import { replayText } from '../replay/replay-text.ts';
@@ -58,6 +59,7 @@ import { storedHistory } from '../stored-history.ts';
 interface Flags extends BreakFlags, OriginFlags {
   readonly compose?: readonly string[];
   readonly episode?: string;
+  readonly logCalls?: string;
   readonly json?: boolean;
   readonly config?: string;
   readonly [name: string]: unknown;
@@ -120,6 +122,8 @@ async function replayOnce(context: Context, { what, stored, opened, asked }: Rep
   const simulation = isSimulatedService(chosen, world)
     ? await prepareServices(context, { chosen: [chosen], nodes, recorded: stored?.header })
     : undefined;
+  const callLog =
+    flags.logCalls === undefined ? undefined : openCallLog(flags.logCalls, chosen.target, world, context.stderr);
   const breakpoint = await breakpointOf(context, flags, chosen.target, world);
   const clusters =
     world === 'docker'
@@ -164,27 +168,20 @@ async function replayOnce(context: Context, { what, stored, opened, asked }: Rep
   let digest = '';
   let differences: readonly string[] = [];
   const { result, folder, paths, exitCode } = await publish(context, request, async ({ store, signal }) => {
-    const run = await storedRun(store, file, async ({ sink, rewrite, logs }) => {
-      const replayed = await replayRun({
-        ...origin,
-        target: chosen.target,
-        registries: project.registry,
-        rewrite,
-        signal,
-        heartbeat: slowProgress(context.stderr, pattern.id),
-        ...defined({ createWorld: clusters?.createWorld ?? breakpoint?.createWorld }),
-        ...(world === 'docker' || simulation !== undefined ? { logs } : {}),
-        // A node that has kept a trial busy would do so again.
-        ...(stored?.events.some(({ name }) => name === stoppedNote) && { watchEvents: createBudget(noEffort).watch }),
-        sink(line) {
-          check.onLine(line);
-          breakpoint?.onLine(line);
-          sink(line);
-        },
-      });
-      [digest, differences] = [replayed.digest, check.end(replayed.run)];
-      return original === undefined ? replayed.run : checkReplayedFaults(replayed.run, original);
-    });
+    const options = {
+      ...origin,
+      target: chosen.target,
+      registries: project.registry,
+      signal,
+      heartbeat: slowProgress(context.stderr, pattern.id),
+    };
+    const probes = {
+      ...defined({ createWorld: clusters?.createWorld ?? breakpoint?.createWorld, sink: breakpoint?.onLine, callLog }),
+      // A node that has kept a trial busy would do so again.
+      ...(stored?.events.some(({ name }) => name === stoppedNote) && { watchEvents: createBudget(noEffort).watch }),
+    };
+    const { run, ...played } = await play({ store, file, options, probes, stored, check, log });
+    ({ digest, differences } = played);
     // A run that came from a file can only be replayed from a file.
     const runs = {
       [variantOf(test)]: {
@@ -199,6 +196,7 @@ async function replayOnce(context: Context, { what, stored, opened, asked }: Rep
     };
   }).finally(() => {
     breakpoint?.close();
+    callLog?.close();
     return clusters?.close();
   });
   const finding = result.findings[0] as Finding;

@@ -44,6 +44,7 @@ export const debugCommands: Commands = {
         '--inspect-port <port>',
         'Open the inspector on this loopback port, or on a free one with 0 (default: 9229)',
       ),
+      option('--log-calls <node>', 'Print the system calls of this simulated Linux program to stderr'),
       json,
     ],
     examples: [

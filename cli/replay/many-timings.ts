@@ -21,6 +21,7 @@ const refused = {
   duration: '--duration',
   breakAt: '--break-at',
   inspectPort: '--inspect-port',
+  logCalls: '--log-calls',
   systemConfig: '--system-config',
 };
 

@@ -7,6 +7,7 @@ import type { History, HistoryHeader, Provenance } from '../../harness/core/mode
 import { variantOf } from '../../harness/core/test/test.ts';
 import type { Origin } from '../../harness/run/replay.ts';
 import type { FullRunResult } from '../../harness/run/run.ts';
+import { precedesCorrections } from './corrected.ts';
 
 export interface ReplayCheckOptions {
   /** The folder of all runs. */
@@ -28,8 +29,11 @@ export interface ReplayCheck {
   onLine(line: string): void;
   /** Returns all differences, one sentence each. */
   end(run: FullRunResult): readonly string[];
+  /** After `end`: whether the run differs although its Linux programs are the same, since the simulator has been corrected. */
+  isCorrected(): boolean;
 }
 
+const correction = 'probably because the simulator has been made more like Linux since then';
 const causes = "because the application's code, its packages, its environment, a server or Node.js has changed";
 
 export function createReplayCheck(options: ReplayCheckOptions): ReplayCheck {
@@ -42,7 +46,9 @@ export function createReplayCheck(options: ReplayCheckOptions): ReplayCheck {
   const isReal = isSystem(origin.target);
   const findings = isReal && stored === undefined ? recordedFindings(root, origin.pattern.id, origin.seed) : [];
   let hasHeader = false;
+  let isCorrected = false;
   return {
+    isCorrected: () => isCorrected,
     onLine(line) {
       if (hasHeader || !isReal) return;
       hasHeader = true;
@@ -60,7 +66,8 @@ export function createReplayCheck(options: ReplayCheckOptions): ReplayCheck {
         stored === undefined
           ? hasRecordedHash(findings, run, options)
           : options.isChanged || isSameHistory(stored, run.history);
-      if (!isSame) report([`it is another execution, ${causes}`]);
+      isCorrected = !isSame && stored !== undefined && precedesCorrections(stored);
+      if (!isSame) report([`it is another execution, ${isCorrected ? correction : causes}`]);
       return found;
     },
   };

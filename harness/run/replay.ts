@@ -9,6 +9,7 @@ import { createHash } from 'node:crypto';
 import { lineageOf } from '../core/codec/header.ts';
 import type { Scenario } from '../core/model/target.ts';
 import type { HistoryHeader, VariantSettings } from '../core/model/types.ts';
+import type { TrialProbes } from '../core/model/world.ts';
 import { variantOf } from '../core/test/test.ts';
 import { defined } from '../core/util/defined.ts';
 import { HarnessError } from '../core/util/errors.ts';
@@ -30,10 +31,8 @@ export interface Origin
 }
 
 export type ReplayOptions = Origin &
-  Pick<
-    RunConfig,
-    'registries' | 'createWorld' | 'messages' | 'sink' | 'rewrite' | 'signal' | 'logs' | 'heartbeat' | 'watchEvents'
-  >;
+  Pick<RunConfig, 'registries' | 'createWorld' | 'messages' | 'sink' | 'rewrite' | 'signal' | 'logs' | 'heartbeat'> &
+  TrialProbes;
 
 export interface Replay {
   readonly run: FullRunResult;

@@ -40,8 +40,15 @@ export interface Fork {
 /** Is told of each event of a simulated program before it runs, with its number. It may end the run by throwing. */
 export type EventWatch = (node: NodeId, number: number, run: Pick<World, 'now'> & Pick<Recorder, 'soFar'>) => void;
 
-/** Lets a trial observe its simulated programs. Neither changes the execution. */
+/** Gets a line for each system call and signal of one Linux program, masked. */
+export interface CallLog {
+  readonly node: NodeId;
+  write(line: string): void;
+}
+
+/** Lets a trial or a replay observe its simulated programs. None changes the execution. */
 export interface TrialProbes {
+  readonly callLog?: CallLog;
   readonly watchEvents?: EventWatch;
   /** Gets a function that returns the end of each node's output, masked. Nothing is written to a file. */
   readonly holdLogs?: (read: () => Readonly<Record<NodeId, string>>) => void;

@@ -1,6 +1,6 @@
 /** The histories of a stored search are checked and replayed as they were. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -70,9 +70,45 @@ for (const search of storedSearches) {
   });
 }
 
-function pitchpole(command: string, file: string, { kind }: StoredSearch): ReturnType<typeof run> {
+describe.skipIf(isMissing.linux)('a stored failure of a Linux program', () => {
+  const search = storedSearches.find(({ record }) => record === 'linux') as StoredSearch;
+  const { file } = storedRun(restoreSearch(search, join(folder, 'edited')), 'shrunk.0x00000004-1');
+  let plain: { readonly file: string; readonly hash: string };
+  beforeAll(async () => {
+    plain = JSON.parse((await pitchpole('replay', file, search)).out);
+  });
+
+  /** Another seed or service stands in for a correction of the simulator. The programs are those of this host. */
+  async function replayWith(edit: (header: string) => string): ReturnType<typeof run> {
+    const [header = '', ...lines] = readFileSync(file, 'utf8').split('\n');
+    const edited = { ...JSON.parse(edit(header)), linux: readHistory(plain.file).history.header.linux };
+    writeFileSync(`${file}.edited`, [JSON.stringify(edited), ...lines].join('\n'));
+    return pitchpole('replay', `${file}.edited`, search);
+  }
+
+  it('that now takes another course fails if it recurs on a later seed', { tags: ['release'] }, async () => {
+    const { code, out, err } = await replayWith((header) => header.replace(/"seed":\d+/, '"seed":1'));
+    expect(err).toMatch(/made more like Linux.*Trying its steps on up to 20 more seeds/s);
+    expect([code, JSON.parse(out).anomalies]).toEqual([1, expect.arrayContaining(['stale-read'])]);
+  });
+
+  it('is inconclusive if it does not', async () => {
+    const { code, out } = await replayWith((header) => header.replaceAll('unsynced', 'synced'));
+    expect([code, JSON.parse(out).doubts]).toEqual([2, [expect.stringContaining('did not recur')]]);
+  });
+
+  it('shows the system calls of a node, without any change to the run', async () => {
+    const logged = await pitchpole('replay', file, search, '--log-calls', 'n1');
+    expect(logged.err).toMatch(/openat\(AT_FDCWD, "\/data\/.*\) = \d/);
+    expect(JSON.parse(logged.out).hash).toBe(plain.hash);
+    const refused = await pitchpole('replay', file, search, '--log-calls', 'n9');
+    expect([refused.code, refused.err]).toEqual([64, expect.stringContaining('Use one of n1.')]);
+  });
+});
+
+function pitchpole(command: string, file: string, { kind }: StoredSearch, ...flags: string[]): ReturnType<typeof run> {
   const variables = { PITCHPOLE_OFFLINE: '1', PITCHPOLE_EMPTY_ROOT: 'pitchpole-test/absent' };
-  return run([command, file, '--config', `${kind}.config.ts`, '--json'], folder, variables);
+  return run([command, file, '--config', `${kind}.config.ts`, '--json', ...flags], folder, variables);
 }
 
 /** Whether a later read happens to show the loss in this way too depends on the timing, and so on the build of PostgreSQL. */

@@ -31,7 +31,7 @@ export interface LinuxPrograms {
   readonly provenance: Provenance;
   /** How the run differs from one on containers, one sentence each. */
   readonly notices: readonly string[];
-  deploy(id: NodeId): Promise<DeployedProgram>;
+  deploy(id: NodeId, logCall?: LinuxOptions['logCall']): Promise<DeployedProgram>;
 }
 
 interface Prepared {
@@ -90,12 +90,15 @@ export async function prepareLinux(
       ...(absent.length > 0 && { variables: { [emptyRootVariable]: absent.map(({ name }) => name).join(',') } }),
     },
     notices,
-    deploy: (id) => deploy(prepared.get(id) as Prepared),
+    deploy: (id, logCall) => deploy(prepared.get(id) as Prepared, logCall),
   };
 }
 
-async function deploy({ container, root, options }: Prepared): Promise<DeployedProgram> {
-  const program = await linuxProgram(options);
+async function deploy(
+  { container, root, options }: Prepared,
+  logCall: LinuxOptions['logCall'],
+): Promise<DeployedProgram> {
+  const program = await linuxProgram({ ...options, ...defined({ logCall }) });
   const { environment, command, healthCheck } = options;
   return {
     program,
