@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { entryPoints } from '../../harness/core/util/entry-points.ts';
 import { errorMessage, HarnessError } from '../../harness/core/util/errors.ts';
 import { isObject } from '../../harness/service/json.ts';
+import { withLateBinding } from '../../harness/worlds/common/late-binding.ts';
 import type { ConfigInput } from './define-config.ts';
 import { knownFailure } from './keys/config.ts';
 import { applyOfflineKey } from './offline.ts';
@@ -45,7 +46,7 @@ export async function loadConfig(file: string): Promise<ConfigInput> {
   });
   let config: unknown;
   try {
-    config = await jiti.import(file, { default: true });
+    config = await withLateBinding(() => jiti.import(file, { default: true }));
   } catch (cause) {
     throw new HarnessError({
       code: 'bad-usage',

@@ -1,23 +1,27 @@
 import { describe, expect, test } from 'vitest';
+import type { Operation } from '../../harness/core/model/types.ts';
 import { writesOf } from '../contracts/parts/workload/accesses.ts';
 import { register } from '../register.ts';
 import { txnRwRegister } from '../txn-rw-register.ts';
 import { drive, planOf } from './drive.fixture.ts';
 
-const served = { type: 'ok', output: null };
-const refused = { type: 'fail', error: 'ECONNREFUSED' };
+const served = { type: 'ok', output: null } as const;
+const refused = { type: 'fail', error: 'ECONNREFUSED' } as const;
 
 describe.each([register, txnRwRegister])('$name', (workload) => {
-  const writtenKeys = (checksLosses, isDown, seed = 1) =>
+  const writtenKeys = (checksLosses: boolean, isDown: (index: number) => boolean, seed = 1) =>
     drive(workload.generator(planOf({ aimedReads: true }, { checksLosses, duration: 60e9 })), {
       seed,
       count: 100,
       answer: (_, index) => (isDown(index) ? refused : served),
-    }).map(({ invocation }) => writesOf(invocation).map(({ key }) => key));
+    }).map(({ invocation }) => writesOf(invocation as Operation).map(({ key }) => key));
 
-  const isOverwritten = (checksLosses, seed) => {
+  const isOverwritten = (checksLosses: boolean, seed: number) => {
     const keys = writtenKeys(checksLosses, (index) => index >= 20 && index < 25, seed);
-    return keys.slice(25).flat().includes(keys.slice(0, 20).flat().at(-1));
+    return keys
+      .slice(25)
+      .flat()
+      .includes(keys.slice(0, 20).flat().at(-1) ?? '');
   };
   const seeds = [1, 2, 3, 4, 5, 6, 7, 8];
 

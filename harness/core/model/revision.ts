@@ -61,6 +61,10 @@ const firstRevisionWith = {
   keptWrites: 5,
   /** The search cuts the power at crash sites without `repairsTornWrites` too. */
   powerAtSites: 5,
+  /** The drivers of simulated clients get no real timer and wait for no real file, and their own counters are not hashed. */
+  confinedDrivers: 5,
+  /** A gap of the simulator makes a pass partial. */
+  namedGaps: 5,
 };
 
 export const runsWith = (

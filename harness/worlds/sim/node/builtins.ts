@@ -1,5 +1,6 @@
 /** What a simulated process gets in place of Node's built-in modules and globals. */
 import { createRequire } from 'node:module';
+import { timerFunctions } from '#harness/worlds/common/late-binding';
 import { fileModules } from './fs/index.ts';
 import { dynamicImportName } from './loader/transform.ts';
 import { createChildProcess } from './modules/child-process.ts';
@@ -73,17 +74,16 @@ const exportsOf = (module: string, names: readonly string[]): Record<string, Fac
     names.map((name): [string, Factory] => [name, (owner) => owner.builtin<Record<string, unknown>>(module)[name]]),
   );
 
+/** A driver that is first loaded during a run may keep a timer function for later runs, so that must not belong to one process. */
+const timerGlobal = (name: string): [string, Factory] => [
+  name,
+  (owner) => (owner.launch.confinesDrivers ? requireHere('node:timers') : owner.builtin('timers'))[name],
+];
+
 /** Globals that have a value of their own in each process. */
 export const processGlobals: Readonly<Record<string, Factory>> = {
   ...networkGlobals,
-  ...exportsOf('timers', [
-    'setTimeout',
-    'setInterval',
-    'setImmediate',
-    'clearTimeout',
-    'clearInterval',
-    'clearImmediate',
-  ]),
+  ...Object.fromEntries(timerFunctions.map(timerGlobal)),
   ...exportsOf('perf_hooks', ['performance', 'PerformanceObserver']),
   ...exportsOf('worker_threads', ['MessageChannel', 'MessagePort', 'BroadcastChannel']),
   process: (owner) => owner.process,

@@ -42,6 +42,8 @@ export interface Launch extends Required<Pick<NodeProgramOptions, 'cwd' | 'env' 
   readonly flags: Flags;
   /** Set for a worker thread. */
   readonly thread?: Thread;
+  /** Set for the clients' process: its drivers get simulated timers however they import them, and read files at once. */
+  readonly confinesDrivers?: boolean;
 }
 
 export interface Flags {

@@ -24,12 +24,19 @@ export interface Journal {
   note(code: EventCode, at: Place, what: string): void;
   timer(at: Place): void;
   received(at: Place, from: Place, port: number, bytes: Uint8Array): void;
+  /** Hashes how an operation has ended, in place of the bytes that its client has exchanged. */
+  completed(at: Place, index: number, completion: string): void;
 }
 
+/** Not a valid host name, so no service can have it. */
+export const clientsId = '(clients)';
+
+/** @param hashesClientBytes if not, only their number counts */
 export const createJournal = (
   scheduler: Scheduler,
   fingerprint: Fingerprint,
   listener: ((event: SimEvent) => void) | undefined,
+  hashesClientBytes: boolean,
 ): Journal => ({
   note(code, { id, index }, what) {
     fingerprint.fold(code, scheduler.now, index, 0, checksumText(what));
@@ -40,12 +47,23 @@ export const createJournal = (
     listener?.({ at: scheduler.now, node: id, what: 'a timer fired' });
   },
   received({ id, index }, from, port, bytes) {
-    fingerprint.fold(eventCode.deliver, scheduler.now, index, (port << 8) | from.index, checksumBytes(bytes));
+    const isHashed = hashesClientBytes || (id !== clientsId && from.id !== clientsId);
+    const content = isHashed ? checksumBytes(bytes) : bytes.length;
+    fingerprint.fold(eventCode.deliver, scheduler.now, index, (port << 8) | from.index, content);
     listener?.({
       at: scheduler.now,
       node: id,
       what: `received ${bytes.length} bytes from ${from.id}:${port}`,
-      bytes: Uint8Array.from(bytes),
+      ...(isHashed && { bytes: Uint8Array.from(bytes) }),
+    });
+  },
+  completed({ id, index }, operation, completion) {
+    fingerprint.fold(eventCode.settle, scheduler.now, index, 0, checksumText(completion));
+    listener?.({
+      at: scheduler.now,
+      node: id,
+      what: `the result of operation ${operation}`,
+      bytes: Buffer.from(completion),
     });
   },
 });

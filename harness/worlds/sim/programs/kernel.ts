@@ -17,6 +17,11 @@ export interface KernelOptions extends SimOptions {
   readonly seed: number;
   /** Receives every hashed event, to find the first that differs between two runs. It slows the run down. */
   readonly onEvent?: ((event: SimEvent) => void) | undefined;
+  /**
+   * A driver may number its requests with a counter that outlives a run, as MongoDB's does. With this, the hash has the results
+   * of the operations and the sizes of the clients' messages, but not their bytes. Default: false.
+   */
+  readonly hashesResults?: boolean;
 }
 
 export interface HostSettings {
@@ -59,7 +64,7 @@ export function createKernel(options: KernelOptions, maxHosts: number): Kernel {
     loop,
     internet,
     fingerprint,
-    journal: createJournal(scheduler, fingerprint, options.onEvent),
+    journal: createJournal(scheduler, fingerprint, options.onEvent, options.hashesResults !== true),
     random,
     lineListeners: new Set(),
     fork,

@@ -9,6 +9,7 @@ import timers from 'node:timers';
 import { formatCount, formatDuration } from '#harness/core/measure/format';
 import type { NodeId } from '#harness/core/model/types';
 import { BusyNode } from '#harness/core/util/errors';
+import { boundEarly } from '../../common/late-binding.ts';
 import { noteEventEnd, noteEventStart } from '../activity.ts';
 import { TooManyEvents } from '../event-loop.ts';
 import type { Scheduler } from '../scheduler.ts';
@@ -16,7 +17,7 @@ import type { RunningProgram } from './machine.ts';
 import { catchErrors, type ErrorCatcher, type Origin } from './uncaught.ts';
 
 // Captured before a simulated program or a fake timer can replace it.
-const { setImmediate: realImmediate } = timers;
+const realImmediate = boundEarly(timers.setImmediate);
 
 const eventsPerBatch = 256;
 /** The last immediates of a batch start no event. They finish the drain of an event whose ticks throw. */

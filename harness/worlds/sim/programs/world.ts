@@ -103,6 +103,7 @@ export async function createProgramWorld(
     recorder.event({ at: 0, node: cluster.nodes[0] ?? '', kind: 'note', name: assembledNote, data: proof });
   }
   const withCalls = { ...cluster, ...defined({ calls: calls?.callsOf(cluster) }) };
+  let hashed = 0;
   return {
     kind: 'sim',
     cluster: tasks.exemptIn(stubs?.addTo(withCalls) ?? withCalls),
@@ -115,7 +116,12 @@ export async function createProgramWorld(
       calls?.finish();
       stubs?.finish();
     },
-    hash: kernel.fingerprint.hex,
+    hash() {
+      const { operations } = recorder.soFar();
+      for (; options.hashesResults && hashed < operations.length; hashed++)
+        kernel.journal.completed(clients.host, hashed, JSON.stringify(operations[hashed]?.completion));
+      return kernel.fingerprint.hex();
+    },
     programEvents: () => loop.events,
     close,
   };

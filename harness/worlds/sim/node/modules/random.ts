@@ -1,5 +1,6 @@
 /** The random functions of `node:crypto`, on the process's seeded stream. */
 import crypto from 'node:crypto';
+import { boundEarly } from '#harness/worlds/common/late-binding';
 import type { Runtime } from '../process.ts';
 import { nodeError } from '../replace.ts';
 import { withCallback } from './thread-pool.ts';
@@ -7,7 +8,7 @@ import { withCallback } from './thread-pool.ts';
 type Bytes = ArrayBufferView | ArrayBuffer;
 
 // Captured before `realm/client-imports.ts` makes it lead to the simulated one.
-const { randomFillSync: realRandomFill } = crypto;
+const realRandomFill = boundEarly(crypto.randomFillSync);
 
 export function createRandomFunctions(owner: Runtime) {
   const { random } = owner.machine;

@@ -1,6 +1,7 @@
 /** Records what limits the proof of a simulated run. */
 import { caveatNote } from '#harness/core/faults/caveats';
 import { serviceOf } from '#harness/core/faults/topology';
+import { runsWith } from '#harness/core/model/revision';
 import type { NodeEvent, NodeId } from '#harness/core/model/types';
 import type { WorldOptions } from '#harness/core/model/world';
 import { ignoredPathsOf, maxNamedFiles, mayHoldData, outsideCaveat } from '#harness/worlds/common/outside-files';
@@ -12,6 +13,8 @@ export interface Caveats {
   changed(node: NodeId, kind: NodeEvent['kind']): void;
   /** The node has read a file that a fault of its disk had spared. */
   readSpared(node: NodeId, path: string): void;
+  /** The node has asked for something that the simulator lacks. */
+  lacked(node: NodeId, what: string): void;
   /** Call it when the simulation stops. Only then is it known that a node has not merely been slow to create its files. */
   record(): void;
 }
@@ -41,6 +44,9 @@ export function createCaveats(options: WorldOptions, clients: Clients, { mask }:
       const caveat = outsideCaveat(mask(path));
       ofFiles.add(caveat);
       note(node, caveat);
+    },
+    lacked(node, what) {
+      if (runsWith('namedGaps', recorder.header)) note(node, `the simulator lacks ${mask(what)}`);
     },
     record() {
       // Memory is measured at moments of real time, which must not show in the history.

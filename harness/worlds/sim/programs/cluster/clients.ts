@@ -9,6 +9,7 @@ import { errorMessage, HarnessError } from '#harness/core/util/errors';
 import type { StartClock } from '#harness/worlds/common/start-up/model';
 import { eventCode } from '../../fingerprint.ts';
 import type { ProgramHost } from '../host.ts';
+import { clientsId } from '../journal.ts';
 import type { Kernel } from '../kernel.ts';
 import type { Program } from '../machine.ts';
 import type { ProgramProcess } from '../process.ts';
@@ -30,8 +31,7 @@ export interface Clients extends Pick<StartClock, 'sleep' | 'within' | 'pollInte
 export function createClients(kernel: Kernel, program: Program): Clients {
   const { scheduler, loop, journal } = kernel;
   const host = kernel.addHost({
-    // Not a valid host name, so no service can have it.
-    id: '(clients)',
+    id: clientsId,
     program,
     hasExactClock: true,
     observer: {

@@ -104,6 +104,7 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
       readSpared: (path) => caveats.readSpared(id, path),
       lacked(what) {
         noteOnce(unsimulatedNote, what);
+        caveats.lacked(id, what);
         noteOnce(substitutionNote, `${what} was not available`);
       },
       changed(kind) {
