@@ -13,7 +13,7 @@ import { limitsFor } from '../../harness/worlds/sim/programs/limits.ts';
 import { dataFolder, driver, environment, mountPoint } from './files.ts';
 
 const [image = '', folder = '', seed, ...words] = process.argv.slice(2);
-const { details, exportTo } = await openImage(undefined, { image }, {});
+const { details, exportTo } = await openImage(undefined, { image, ports: [] }, {});
 const program = await linuxProgram({
   command: [...driver, ...words],
   environment,
