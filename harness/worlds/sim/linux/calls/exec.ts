@@ -1,11 +1,14 @@
 /** Finds what a path runs: a program, or the interpreter of a script. */
-import { basename } from 'node:path';
+import { isUtf8 } from 'node:buffer';
+import { constants } from 'node:os';
+import { basename, join } from 'node:path';
 import { getSystemErrorMap } from 'node:util';
-import { Errno, longAt } from '../abi.ts';
+import { At, Errno, longAt } from '../abi.ts';
 import { parseElf } from '../elf/elf.ts';
 import { type Binary, type Launch, loadProgram } from '../elf/load.ts';
 import type { Inode } from '../files/inode.ts';
 import { existing, lookUp } from '../files/lookup.ts';
+import { pageSize } from '../x86-64.ts';
 import type { Call, Caller, Handlers, Reply } from './call.ts';
 import { resetIdentity } from './identity.ts';
 import { isExecutable } from './status.ts';
@@ -18,6 +21,14 @@ const maxNestedScripts = 4;
 
 export const execCalls: Handlers = {
   execve: (call) => execute(call, call.text(0), wordsAt(call, call.long(1)), wordsAt(call, call.long(2))),
+  execveat(call) {
+    const [path, flags] = [call.text(1), call.int(4)];
+    if (flags & ~(At.emptyPath | At.noFollow)) throw new Errno('EINVAL');
+    if (call.inodeAt(0, flags).target !== undefined) throw new Errno('ELOOP');
+    const isPlain = path.startsWith('/') || call.int(0) === At.workingFolder;
+    const fullPath = isPlain ? path : join(`/dev/fd/${call.int(0)}`, path);
+    return execute(call, fullPath, wordsAt(call, call.long(2)), wordsAt(call, call.long(3)));
+  },
 };
 
 /** The paths at which a shell looks for a command. */
@@ -94,13 +105,31 @@ function binaryOf(inode: Inode): Binary {
   return { ...elf, inode };
 }
 
-/** Reads a list of strings that ends with a null pointer. */
+/** Reads a list of strings that ends with a null pointer. They lie close together, so it asks the kernel for whole pages. */
 function wordsAt(call: Call, list: number): string[] {
+  const pages = new Map<number, Buffer>();
+  const restOfPage = (address: number): Buffer => {
+    const start = address - (address % pageSize);
+    const page = pages.get(start) ?? call.peek(start, pageSize);
+    pages.set(start, page);
+    return page.subarray(address - start);
+  };
   const words: string[] = [];
   if (list === 0) return words;
   for (;;) {
-    const address = longAt(call.peek(list + 8 * words.length, 8), 0);
+    const entry = list + 8 * words.length;
+    const address = longAt(entry % 8 === 0 ? restOfPage(entry) : call.peek(entry, 8), 0);
     if (address === 0) return words;
-    words.push(call.peekText(address, maxWordSize));
+    const rest = restOfPage(address);
+    const word = rest.subarray(0, Math.max(rest.indexOf(0), 0));
+    words.push(word.length > 0 && isUtf8(word) ? `${word}` : longWordAt(call, address));
+  }
+}
+
+function longWordAt(call: Call, address: number): string {
+  try {
+    return call.peekText(address, maxWordSize);
+  } catch (error) {
+    throw error instanceof Errno && error.number === constants.errno.ENAMETOOLONG ? new Errno('E2BIG') : error;
   }
 }

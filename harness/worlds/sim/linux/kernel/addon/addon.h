@@ -7,7 +7,7 @@
 typedef struct {
   Mailbox *mailbox; // null once the kernel is stopped
   pid_t pid;        // of its first process, and of the group of all
-  int core;         // the one that its first process is bound to, or -1
+  int core;         // the one that its processes are bound to, or -1
   long next_tick;   // on the host's monotonic clock
 } Kernel;
 

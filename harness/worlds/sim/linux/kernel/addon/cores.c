@@ -5,6 +5,7 @@
 // turns, and then stays wherever the host has put it.
 #include "addon.h"
 #include <sched.h>
+#include <unistd.h>
 
 #define TURNS_PER_PERIOD 2048
 #define FREE_TURNS 4
@@ -19,6 +20,16 @@ static void bind_to_core(pid_t pid, int core) {
   CPU_SET(core, &set);
   // A failure only costs speed.
   sched_setaffinity(pid, sizeof set, &set);
+}
+
+// Those that are forked later inherit the core.
+static void bind_kernel(const Kernel *kernel, int core) {
+  bind_to_core(kernel->pid, core);
+  for (size_t i = 0; i < MAX_FORKS; i++) {
+    // The program could have overwritten the list.
+    pid_t pid = kernel->mailbox->forks[i];
+    if (pid > 0 && getpgid(pid) == kernel->pid) bind_to_core(pid, core);
+  }
 }
 
 void leave_core(void) {
@@ -36,6 +47,6 @@ void share_core(Kernel *kernel) {
     own_core = sched_getcpu();
     bind_to_core(0, own_core);
   }
-  if (kernel->core != own_core) bind_to_core(kernel->pid, own_core);
+  if (kernel->core != own_core) bind_kernel(kernel, own_core);
   kernel->core = own_core;
 }

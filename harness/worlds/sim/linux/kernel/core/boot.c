@@ -26,10 +26,9 @@ void boot(void) {
   install_traps();
   CpuFeatures cpu = mask_cpu();
   install_filter();
-  create_first_space();
 
   NOTIFY(NOTICE_BOOTED, cpu.is_masked, cpu.basic_ecx, cpu.basic_edx, cpu.structured_ebx, cpu.extended_ecx);
   await_events();
   current = threads;
-  run_space(first_space);
+  run_spaces();
 }

@@ -9,15 +9,6 @@ static void peek(const void *address, size_t size) {
   if (!copy_checked(notice->bytes, address, size)) notice->values[0] = -EFAULT;
 }
 
-static long measure_string(const char *address, long limit) {
-  for (long length = 0; length < limit; length++) {
-    char character;
-    if (!copy_checked(&character, address + length, 1)) return -EFAULT;
-    if (character == '\0') return length;
-  }
-  return -ENAMETOOLONG;
-}
-
 static void peek_string(const char *address, long limit) {
   long length = measure_string(address, limit);
   if (length < 0) {

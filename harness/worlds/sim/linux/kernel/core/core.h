@@ -65,6 +65,8 @@ void *memcpy(void *to, const void *from, size_t size);
 void *memset(void *to, int byte, size_t size);
 int memcmp(const void *one, const void *other, size_t size);
 size_t strlen(const char *text);
+// The length of a string of the program, or an error.
+long measure_string(const char *address, long limit);
 uint64_t mix_bits(uint64_t value);
 void seed_random(uint64_t seed);
 uint32_t random_below(uint32_t limit);
@@ -104,6 +106,8 @@ Record *add_notice(Notice type, Values values, size_t size);
 void cancel_notice(const Record *notice);
 // Sends the notices, and obeys commands until one ends the wait. That one is valid until the next call.
 const Record *ask_simulator(void);
+// Changes with every notice, so that the simulator knows nothing new as long as it stays the same.
+extern unsigned long notice_count;
 void flush_if_large(void);
 // Reports a part of the current call that is not simulated, and returns `-error`.
 long missing(const char *what, long value, int error);

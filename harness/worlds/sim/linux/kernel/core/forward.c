@@ -4,18 +4,95 @@
 // How often a call that waits for a file lock is repeated.
 #define RETRY_INTERVAL (5 * MILLISECOND)
 
+// Longer paths are rare, and the simulator asks for them.
+#define MAX_INCLUDED_PATH 512
+
+// The bytes of NOTICE_CALL. A path comes along, which saves a change of turn.
+typedef struct {
+  Values arguments;
+  long path_argument; // its position, or -1
+  char path[MAX_INCLUDED_PATH];
+} Request;
+
+// glibc may look for the same missing file thousands of times in a row, such as /etc/localtime.
+static struct {
+  unsigned long notice_count;
+  const Process *process;
+  size_t size;
+  Request request;
+} last_missing_file;
+
 long await_result(const Record *reply) {
   if (reply->type == COMMAND_WAIT) return block(NULL, NEVER, UNINTERRUPTIBLE);
   return copy_checked((void *)reply->values[1], reply->bytes, reply->size) ? reply->values[0] : -EFAULT;
 }
 
+static int path_argument_of(long number) {
+  switch (number) {
+  case SYS_open:
+  case SYS_stat:
+  case SYS_lstat:
+  case SYS_access:
+  case SYS_readlink:
+  case SYS_unlink:
+  case SYS_mkdir:
+    return 0;
+  case SYS_openat:
+  case SYS_newfstatat:
+  case SYS_statx:
+  case SYS_faccessat:
+  case SYS_readlinkat:
+  case SYS_unlinkat:
+  case SYS_mkdirat:
+    return 1;
+  default:
+    return -1;
+  }
+}
+
+// Returns its size, which ends with the path.
+static size_t fill_request(Request *request, long number, Values arguments) {
+  int position = path_argument_of(number);
+  const char *path = position < 0 ? NULL : (char *)arguments.values[position];
+  long length = path == NULL ? -1 : measure_string(path, MAX_INCLUDED_PATH);
+  request->arguments = arguments;
+  request->path_argument = length < 0 ? -1 : position;
+  if (length > 0) memcpy(request->path, path, length);
+  return offsetof(Request, path) + MAX(length, 0);
+}
+
+// The simulator has heard nothing since, so it would give the same answer.
+static bool is_still_missing(const Request *request, size_t size) {
+  if (last_missing_file.notice_count != notice_count || last_missing_file.process != current->process) return false;
+  return last_missing_file.size == size && memcmp(&last_missing_file.request, request, size) == 0;
+}
+
+static void note_missing_file(const Request *request, size_t size) {
+  last_missing_file.notice_count = notice_count;
+  last_missing_file.process = current->process;
+  last_missing_file.size = size;
+  memcpy(&last_missing_file.request, request, size);
+}
+
+// Elsewhere, as in /proc and /dev, the answer may depend on the kernel's own state.
+static bool opens_settings(long number, const Request *request, size_t size) {
+  static const char prefix[] = "/etc/";
+  if (number != SYS_openat || size < offsetof(Request, path) + strlen(prefix)) return false;
+  return memcmp(request->path, prefix, strlen(prefix)) == 0;
+}
+
 long forward(long number, Values arguments) {
   for (;;) {
+    Request request;
+    size_t size = fill_request(&request, number, arguments);
+    bool may_repeat = opens_settings(number, &request, size);
+    if (may_repeat && is_still_missing(&request, size)) return -ENOENT;
     Values header = VALUES(number, current->process->id, current->id);
     // Only the simulator knows which arguments are descriptors. That of mmap is the fifth.
     for (int i = 0; i < 3; i++) header.values[3 + i] = handle_of(arguments.values[number == SYS_mmap ? 4 : i]);
-    memcpy(add_notice(NOTICE_CALL, header, sizeof arguments)->bytes, &arguments, sizeof arguments);
+    memcpy(add_notice(NOTICE_CALL, header, size)->bytes, &request, size);
     const Record *reply = ask_simulator();
+    if (may_repeat && reply->values[0] == -ENOENT) note_missing_file(&request, size);
     if (reply->type != COMMAND_RETRY) return await_result(reply);
     if (block(NULL, after(RETRY_INTERVAL), INTERRUPTIBLE) == -EINTR) return -ERESTARTSYS;
   }

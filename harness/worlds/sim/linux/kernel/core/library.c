@@ -17,6 +17,16 @@ size_t strlen(const char *text) {
   return length;
 }
 
+long measure_string(const char *address, long limit) {
+  for (long length = 0; length < limit; length++) {
+    // If one byte of a page can be read, all can.
+    bool is_new_page = length == 0 || (unsigned long)(address + length) % PAGE == 0;
+    if (is_new_page && !copy_checked(&(char){0}, address + length, 1)) return -EFAULT;
+    if (address[length] == '\0') return length;
+  }
+  return -ENAMETOOLONG;
+}
+
 // The constants here and below are those of SplitMix64 (Steele, Lea and Flood, 2014).
 uint64_t mix_bits(uint64_t value) {
   value = (value ^ (value >> 30)) * 0xbf58476d1ce4e5b9;

@@ -35,7 +35,7 @@ static void load_program(void) {
 }
 
 void start_process(int id, bool prints) {
-  Process *process = create_process(id, first_space);
+  Process *process = create_process(id, create_space());
   open_console(process, prints);
   create_thread(process, id, load_program);
 }
@@ -85,8 +85,11 @@ void clear_process(void) {
   current->signal_stack = (stack_t){0};
   if (process->space->users > 1) {
     process->space->users--;
-    process->space = copy_space();
+    bool has_shared_files = process->space->layout.has_shared_files;
+    process->space = create_space();
     process->space->users++;
+    // The simulator must hear that they are gone.
+    process->space->layout.has_shared_files = has_shared_files;
     switch_to(current);
   }
   clear_memory();

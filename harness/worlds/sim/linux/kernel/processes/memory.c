@@ -51,7 +51,9 @@ static long place(unsigned long address, size_t size, int protection, int flags,
   // The result must not depend on the host's free memory or limits.
   flags = (flags | MAP_NORESERVE) & ~(MAP_POPULATE | MAP_LOCKED);
   if (flags & FIXED_FLAGS) {
-    if (!is_program_range(address, size)) return missing("address", address, ENOMEM);
+    // An allocator that picks addresses at random tries another one.
+    if (!is_program_range(address, size) && (flags & MAP_FIXED_NOREPLACE)) return -EEXIST;
+    if (!is_program_range(address, size)) return missing("a fixed address above", KERNEL_CODE, ENOMEM);
     long result = HOST(mmap, address, size, protection, flags, real_descriptor, offset);
     if (result >= 0) note_remapping(address, size, 0, 0);
     return result;

@@ -74,7 +74,7 @@ typedef struct {
 // An address space, which is one real process. After vfork, it has two users.
 typedef struct {
   int users;
-  bool exists;
+  bool is_copy, exists;
   uint32_t has_turn; // a futex
   void *own_stack;
   int32_t *real_id; // in the mailbox, unless it is the first
@@ -141,7 +141,6 @@ typedef struct Thread {
 
 extern Thread *current, *threads;
 extern Process *processes;
-extern Space *first_space;
 
 // scheduler.c
 // Waits for `wake_all(channel)` or `wake`. Returns the result that `wake` gives, -ETIMEDOUT or -EINTR.
@@ -167,11 +166,12 @@ SpinStep follow_spin(SpinState state);
 void preempt_spinner(void);
 
 // spaces.c
-void create_first_space(void);
+Space *create_space(void);
 // The memory is copied by the next `switch_to`, which must be to a thread of the new space.
 Space *copy_space(void);
 void switch_to(Thread *thread);
-_Noreturn void run_space(Space *space);
+// The life of every real process, starting with the current thread.
+_Noreturn void run_spaces(void);
 
 // threads.c
 int next_id(void);

@@ -5,20 +5,19 @@
 #include <sched.h>
 #include <sys/prctl.h>
 
-// It lasts as long as the machine, because the simulator reaches mapped files through its descriptors.
-Space *first_space;
+// It never has a program, so that an empty space can be forked from it, however large the others are. It lasts as
+// long as the machine, because the simulator reaches mapped files through its descriptors.
+static Space *first_space;
 static Space *running;
 static long simulator_id;
 
-void create_first_space(void) {
-  first_space = allocate(sizeof(Space));
-  first_space->exists = true;
-  simulator_id = HOST(getppid, 0);
-  start_spin_timer();
+Space *create_space(void) {
+  return allocate(sizeof(Space));
 }
 
 Space *copy_space(void) {
-  Space *space = allocate(sizeof(Space));
+  Space *space = create_space();
+  space->is_copy = true;
   space->layout = running->layout;
   copy_regions(space, running);
   return space;
@@ -59,6 +58,7 @@ static Space *hand_over(Space *own, Space *next) {
     deallocate(own, sizeof *own);
   }
 
+  if (!next->exists && !next->is_copy && own != first_space) next = first_space;
   if (next->exists) {
     __atomic_store_n(&next->has_turn, true, __ATOMIC_RELEASE);
     HOST(futex, &next->has_turn, FUTEX_WAKE, 1);
@@ -71,11 +71,16 @@ static Space *hand_over(Space *own, Space *next) {
   return own;
 }
 
-void run_space(Space *space) {
-  for (;;) {
+void run_spaces(void) {
+  simulator_id = HOST(getppid, 0);
+  first_space = create_space();
+  first_space->exists = true;
+  for (Space *space = first_space;;) {
+    space = hand_over(space, current->process->space);
+    if (space == first_space) continue;
+    ASSERT(space == current->process->space);
     running = space;
     load_context(&current->context);
     switch_stack(&space->own_stack, current->context.stack_pointer);
-    space = hand_over(space, current->process->space);
   }
 }

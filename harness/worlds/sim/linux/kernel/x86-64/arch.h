@@ -43,7 +43,7 @@ typedef struct {
   Registers *registers; // the program's, at the top of the kernel stack. `entry.S` needs this field first.
   void *stack_pointer;
   unsigned long thread_pointer;
-  Vectors vectors;
+  Vectors *vectors; // above the registers, so that the threads that the scheduler walks through are small
 } Context;
 
 typedef struct {

@@ -27,33 +27,34 @@ void load_vectors(const Vectors *vectors) {
 }
 
 void create_context(Context *context, void *stack_top, void (*first)(void)) {
-  context->registers = (Registers *)stack_top - 1;
+  context->vectors = (Vectors *)stack_top - 1;
+  context->registers = (Registers *)context->vectors - 1;
   SwitchFrame *frame = (SwitchFrame *)context->registers - 1;
   *frame = (SwitchFrame){.rbx = first, .return_address = enter_function};
   context->stack_pointer = frame;
-  context->vectors = initial_vectors;
+  *context->vectors = initial_vectors;
 }
 
 void inherit_context(Context *child, const Context *parent, unsigned long stack) {
   *child->registers = *parent->registers;
   if (stack != 0) child->registers->rsp = stack;
   child->thread_pointer = parent->thread_pointer;
-  save_vectors(&child->vectors);
+  save_vectors(child->vectors);
 }
 
 void reset_context(Context *context, unsigned long entry, unsigned long stack) {
   *context->registers = (Registers){.rip = entry, .rsp = stack};
   context->thread_pointer = 0;
-  context->vectors = initial_vectors;
+  *context->vectors = initial_vectors;
   load_context(context);
 }
 
 void save_context(Context *context) {
-  save_vectors(&context->vectors);
+  save_vectors(context->vectors);
 }
 
 void load_context(const Context *context) {
-  load_vectors(&context->vectors);
+  load_vectors(context->vectors);
   load_thread_pointer(context->thread_pointer);
 }
 

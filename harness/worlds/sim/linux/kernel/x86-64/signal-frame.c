@@ -39,7 +39,7 @@ bool enter_handler(const SignalAction *action, const siginfo_t *info, uint64_t m
       .mask = mask_to_restore,
   };
   save_context(&current->context);
-  if (!copy_checked(vectors, &current->context.vectors, sizeof *vectors)) return false;
+  if (!copy_checked(vectors, current->context.vectors, sizeof *vectors)) return false;
   if (!copy_checked(frame, &content, sizeof content)) return false;
 
   registers->rip = action->handler;

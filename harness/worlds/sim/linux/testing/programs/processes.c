@@ -138,6 +138,10 @@ CASE(processes) {
   SHOW(execv("text", words));
   SHOW(execv(".", words));
   SHOW(posix_spawn(&child, "nothing", NULL, NULL, words, variables));
+  SHOW(status_of(
+      CHILD(fexecve(open("/proc/self/exe", O_RDONLY | O_CLOEXEC), (char *[]){"x", "echo", "", NULL}, variables))));
+  memset(buffer, 'x', 200000);
+  SHOW(execv("script", (char *[]){buffer, NULL}));
   posix_spawn(&child, "script", NULL, NULL, words, variables);
   SHOW(status_of(child));
   execve("script", words, variables);
