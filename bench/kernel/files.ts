@@ -31,14 +31,16 @@ const recipe = {
   prepare: 'python3.11 -m compileall -qq /usr/lib/python3.11 || true',
 };
 
+/** The tests read their package's folder, shared data and the time zones. */
+const goFolders = [...goSuites.map((suite) => `src/${suite}`), 'src/testdata', 'lib/time'];
+
 export async function prepareFiles(): Promise<Files> {
   const image = await targetImage(recipe, { engine: connectEngine(), progress: console.error });
   const [goRoot = '', version] = (await execa('go', ['env', 'GOROOT', 'GOVERSION'], { lines: true })).stdout;
   const script = readFileSync(new URL('./driver.py', import.meta.url), 'utf8');
-  const folder = await cachedFolder('kernel-tests', [version, goSuites, script], async (draft) => {
+  const folder = await cachedFolder('kernel-tests', [version, goFolders, script], async (draft) => {
     writeFileSync(join(draft, 'driver.py'), script);
-    // The tests read their package's folder, and the time zones.
-    for (const path of ['lib/time', ...goSuites.map((suite) => `src/${suite}`)])
+    for (const path of goFolders)
       cpSync(join(goRoot, path), join(draft, path), { recursive: true, dereference: true });
     for (const suite of goSuites) {
       console.error(`building the tests of ${suite}`);

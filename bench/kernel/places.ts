@@ -11,8 +11,11 @@ import { type Driver, markOf, type Result, runTests } from './results.ts';
 
 const options = { all: true, buffer: false, reject: false, stdin: 'ignore' } as const;
 
+/** Older releases of Docker leave out `::1`, and the tests would then skip IPv6. */
+const network = ['--network', 'none', '--sysctl', 'net.ipv6.conf.all.disable_ipv6=0'];
+
 export async function onLinux(files: Files, suite: string): Promise<Result[]> {
-  const folder = await cachedFolder('kernel-results', [files, environment, suite], async (draft) => {
+  const folder = await cachedFolder('kernel-results', [files, environment, network, suite], async (draft) => {
     const tests: string[] = [];
     const output: string[] = [];
     for await (const line of startContainer(files, [suite]).lines) {
@@ -32,7 +35,7 @@ export async function onLinux(files: Files, suite: string): Promise<Result[]> {
 function startContainer({ image, folder }: Files, words: readonly string[]): Driver {
   const name = `pitchpole-kernel-tests-${randomUUID()}`;
   const settings = [
-    ...['--rm', '--init', '--name', name, '--network', 'none', '--workdir', dataFolder],
+    ...['--rm', '--init', '--name', name, ...network, '--workdir', dataFolder],
     ...['--volume', `${folder}:${mountPoint}:ro`],
     ...Object.entries(environment).flatMap((pair) => ['--env', pair.join('=')]),
   ];
