@@ -20,16 +20,39 @@ typedef struct __attribute__((packed)) {
 // A jump reaches 2 GiB. One pool lies below programs with fixed addresses, and one below all other code.
 static const unsigned long pools[] = {1UL << 20, LIBRARY_AREA - POOL_SIZE};
 
+typedef struct {
+  const char *bytes;
+  size_t size;
+  size_t displaced; // the last bytes, which are whole instructions that no jump leads into
+} Ending;
+
+#define ENDING(bytes, displaced) {bytes, sizeof(bytes) - 1, displaced}
+#define LONGEST_ENDING 10
+
+// The code before the calls that do not load their number last.
+static const Ending endings[] = {
+    // Go: mov %rcx, %rsi; mov %rbx, %rdi
+    ENDING("\x48\x89\xce\x48\x89\xdf", 6),
+    // The function `syscall`, with which Rust and Erlang reach futexes: mov %r9, %r8; mov 8(%rsp), %r9
+    ENDING("\x4d\x89\xc8\x4c\x8b\x4c\x24\x08", 5),
+    // The calls that can be cancelled, in musl and newer glibc: mov 16(%rsp), %r9; mov %r11, 8(%rsp)
+    ENDING("\x4c\x8b\x4c\x24\x10\x4c\x89\x5c\x24\x08", 5),
+    // `read` in older glibc: mov %eax, %r8d; mov 8(%rsp), %edi; xor %eax, %eax
+    ENDING("\x41\x89\xc0\x8b\x7c\x24\x08\x31\xc0", 6),
+    // `open` in glibc: mov %rdi, %rsi; mov $AT_FDCWD, %edi
+    ENDING("\x48\x89\xfe\xbf\x9c\xff\xff\xff", 5),
+};
+
 // Returns the length of the known code that ends at `site`, or 0.
 static size_t displaceable_length(const uint8_t *site, uint32_t number) {
   static const uint8_t move_to_rax[] = {0x48, 0xc7, 0xc0};
   static const uint8_t move_to_eax = 0xb8;
-  // mov %rcx, %rsi; mov %rbx, %rdi
-  static const uint8_t go_arguments[] = {0x48, 0x89, 0xce, 0x48, 0x89, 0xdf};
 
   // The page before may not be mapped.
-  if ((unsigned long)site % PAGE < 7) return 0;
-  if (memcmp(site - sizeof go_arguments, go_arguments, sizeof go_arguments) == 0) return sizeof go_arguments;
+  if ((unsigned long)site % PAGE < LONGEST_ENDING) return 0;
+  for (const Ending *ending = endings; ending < endings + COUNT_OF(endings); ending++) {
+    if (memcmp(site - ending->size, ending->bytes, ending->size) == 0) return ending->displaced;
+  }
   if (memcmp(site - sizeof number, &number, sizeof number) != 0) return 0;
   if (memcmp(site - 7, move_to_rax, sizeof move_to_rax) == 0) return 7;
   bool may_have_prefix = (site[-6] & 0xf0) == 0x40;
