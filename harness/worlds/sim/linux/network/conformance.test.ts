@@ -1,5 +1,6 @@
 import { networkInterfaces } from 'node:os';
 import { expect, test } from 'vitest';
+import type { Machine } from '../../programs/machine.ts';
 import { addressOf, loopback } from '../../programs/network/internet.ts';
 import { scripted } from '../../programs/testing/bed.ts';
 import { runCase, startCase } from '../testing/cases.ts';
@@ -44,6 +45,20 @@ describeConformance('sockets', () => {
       [0, addressOf(1)],
       [2, 'unknown'],
       [4, addressOf(1)],
+    ]);
+  });
+
+  test('`TCP_USER_TIMEOUT` also ends unanswered probes and a handshake', async () => {
+    const bed = await startCase(['impatient_caller', addressOf(1)]);
+    const listen = (machine: Machine) =>
+      machine.listen({ address: machine.address, port: 80 }, () => ({ data() {}, ended() {}, failed() {} }));
+    bed.add('n2', scripted(listen));
+    bed.at(500, () => bed.cut('n1', 'n2'));
+    await bed.run(8000);
+    expect(bed.lines.map(({ atMs, text }) => [Math.round(atMs / 1000), text])).toEqual([
+      [0, 'connect = 0'],
+      [3, 'read: Connection timed out'],
+      [6, 'connect: Connection timed out'],
     ]);
   });
 

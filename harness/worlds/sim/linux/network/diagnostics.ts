@@ -1,13 +1,15 @@
 /**
  * Lists sockets as sock_diag(7) describes, for `ss`. A request's filter is not applied, because `ss` applies it again. The optional
- * attributes, such as timers and the use of memory, are left out.
+ * attributes, such as timers and the use of memory, are left out, and so are netlink's own sockets.
  */
 import { ints, Missing, struct } from '../abi.ts';
 import { Family, type ListedSocket, type SocketEnd, SocketType } from './listing.ts';
-import { attribute, type NetlinkRequest } from './netlink.ts';
+import { attribute, findAttribute, type NetlinkRequest } from './netlink.ts';
 
 const byFamily = 20;
-const netlinkFamily = 16;
+const internetRequestSize = 56;
+/** It has a protocol whose number needs more than a byte. */
+const protocolAttribute = 3;
 /** By IP protocol. */
 const socketTypes: Readonly<Record<number, number>> = { 6: SocketType.stream, 17: SocketType.datagram };
 const Show = { name: 1, peer: 4, queues: 0x10 };
@@ -17,12 +19,14 @@ const encodeUnix = struct(16, { family: [0, 1], type: [1, 1], state: [2, 1], ino
 
 export function describeSockets(request: NetlinkRequest, all: readonly ListedSocket[], uid: number): Buffer[] {
   const { type, isDump, body, message } = request;
-  const [family, protocol, states] = [body.readUInt8(0), body.readUInt8(1), body.readUInt32LE(4)];
-  if (type !== byFamily || !isDump || family === netlinkFamily)
-    throw new Missing('EOPNOTSUPP', `a request ${type} for sockets of family ${family}`);
+  if (type !== byFamily || !isDump)
+    throw new Missing('EOPNOTSUPP', `a request ${type} that is not for a list of sockets`);
+  const [family, states] = [body.readUInt8(0), body.readUInt32LE(4)];
   const sockets = all.filter((socket) => socket.family === family && states & (1 << socket.state));
   if (family === Family.unix)
     return sockets.map((each) => message(byFamily, ...unixParts(each, body.readUInt32LE(12))));
+  const protocol =
+    findAttribute(body.subarray(internetRequestSize), protocolAttribute)?.readUInt16LE() ?? body.readUInt8(1);
   const hasPort = ({ port }: SocketEnd, offset: number): boolean => [0, port].includes(body.readUInt16BE(offset));
   return sockets
     .filter((each) => each.type === socketTypes[protocol] && hasPort(each.local, 8) && hasPort(each.remote, 10))

@@ -1,4 +1,7 @@
-/** The name server of a simulated container (RFC 1035). It knows only the IPv4 addresses of the run's own names. */
+/**
+ * The name server of a simulated container (RFC 1035). It knows only the IPv4 addresses of the run's own names. Unlike
+ * Docker's, it has no name for an address: Docker's would be that of the container, which differs in each run.
+ */
 import { ipBytes } from './addresses.ts';
 
 const headerSize = 12;

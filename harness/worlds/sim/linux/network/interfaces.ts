@@ -19,24 +19,28 @@ interface Interface {
   readonly scope: number;
 }
 
-const Flag = { up: 1, broadcast: 2, loopback: 8, running: 0x40 };
+const Flag = { up: 1, broadcast: 2, loopback: 8, running: 0x40, hasCarrier: 0x1_0000 };
 const Message = { link: 16, getLinks: 18, address: 20, getAddresses: 22, route: 24, getRoutes: 26 };
 const RouteAttribute = { destination: 1, interface: 4, source: 7 };
 const mainTable = 254;
 const unicast = 1;
-const LinkAttribute = { mac: 1, name: 3, mtu: 4 };
+const LinkAttribute = { mac: 1, name: 3, mtu: 4, state: 16 };
+const LinkState = { unknown: 0, up: 6 };
+const permanent = 0x80;
 const AddressAttribute = { address: 1, local: 2, label: 3 };
 const Request = {
   name: 0x8910,
   list: 0x8912,
   flags: 0x8913,
   address: 0x8915,
+  destination: 0x8917,
   broadcast: 0x8919,
   mask: 0x891b,
   mtu: 0x8921,
   mac: 0x8927,
   index: 0x8933,
   queueLength: 0x8942,
+  hardware: 0x8970,
 };
 const isAtUrgentMark = 0x8905;
 const askDriver = 0x8946;
@@ -48,10 +52,11 @@ const ipv6Loopback = Buffer.alloc(16).fill(1, 15);
 const nameSize = 16;
 const requestSize = 40;
 const linkSize = 16;
+const routeSize = 12;
 
 const encodeLink = struct(linkSize, { type: [2, 2], index: [4, 4], flags: [8, 4] });
-const encodeAddress = struct(8, { family: [0, 1], prefix: [1, 1], scope: [3, 1], index: [4, 4] });
-const encodeRoute = struct(12, { family: [0, 1], prefix: [1, 1], table: [4, 1], scope: [6, 1], type: [7, 1] });
+const encodeAddress = struct(8, { family: [0, 1], prefix: [1, 1], flags: [2, 1], scope: [3, 1], index: [4, 4] });
+const encodeRoute = struct(routeSize, { family: [0, 1], prefix: [1, 1], table: [4, 1], scope: [6, 1], type: [7, 1] });
 
 /** Answers a request of NETLINK_ROUTE. */
 export function describeNetwork(system: System, { type, isDump, body, message }: NetlinkRequest): Buffer[] {
@@ -62,11 +67,12 @@ export function describeNetwork(system: System, { type, isDump, body, message }:
       attribute(LinkAttribute.name, Buffer.from(`${name}\0`)),
       attribute(LinkAttribute.mtu, ints(mtu)),
       attribute(LinkAttribute.mac, mac),
+      attribute(LinkAttribute.state, Uint8Array.of(rest.type === Hardware.loopback ? LinkState.unknown : LinkState.up)),
     );
   const address = ({ name, ip, ...rest }: Interface): Buffer =>
     message(
       Message.address,
-      encodeAddress({ ...rest, family: ipv4 }),
+      encodeAddress({ ...rest, family: ipv4, flags: permanent }),
       attribute(AddressAttribute.address, ip),
       attribute(AddressAttribute.local, ip),
       attribute(AddressAttribute.label, Buffer.from(`${name}\0`)),
@@ -74,16 +80,16 @@ export function describeNetwork(system: System, { type, isDump, body, message }:
   const ipv6Address = ({ index, scope }: Interface): Buffer =>
     message(
       Message.address,
-      encodeAddress({ family: ipv6, prefix: 128, scope, index }),
+      encodeAddress({ family: ipv6, prefix: 128, flags: permanent, scope, index }),
       attribute(AddressAttribute.address, ipv6Loopback),
     );
 
   // As on a run's own Docker network, there is no default route.
-  const route = ({ index, ip, prefix }: Interface): Buffer =>
+  const route = ({ index, ip, prefix }: Interface, host?: Buffer): Buffer =>
     message(
       Message.route,
-      encodeRoute({ family: ipv4, prefix, table: mainTable, scope: Scope.link, type: unicast }),
-      attribute(RouteAttribute.destination, Buffer.from(ip).fill(0, prefix / 8)),
+      encodeRoute({ family: ipv4, prefix: host ? 32 : prefix, table: mainTable, scope: Scope.link, type: unicast }),
+      attribute(RouteAttribute.destination, host ?? Buffer.from(ip).fill(0, prefix / 8)),
       attribute(RouteAttribute.source, ip),
       attribute(RouteAttribute.interface, ints(index)),
     );
@@ -99,7 +105,12 @@ export function describeNetwork(system: System, { type, isDump, body, message }:
   if (type === Message.getAddresses && isDump) {
     return interfaces.map((each) => Buffer.concat(addressesOf(each))).filter(({ length }) => length > 0);
   }
-  if (type === Message.getRoutes && isDump) return asksFor(ipv4) ? interfaces.slice(1).map(route) : [];
+  if (type === Message.getRoutes && isDump) return asksFor(ipv4) ? interfaces.slice(1).map((each) => route(each)) : [];
+  if (type === Message.getRoutes) {
+    const host = findAttribute(body.subarray(routeSize), RouteAttribute.destination);
+    const way = interfaces.find(({ ip, prefix }) => host?.subarray(0, prefix / 8).equals(ip.subarray(0, prefix / 8)));
+    if (way !== undefined) return [route(way, host)];
+  }
   throw new Missing('EOPNOTSUPP', `netlink message ${type}`);
 }
 
@@ -134,7 +145,9 @@ export function describeInterface(call: Call, request: number): Reply {
     [Request.address]: socketAddress(found.ip),
     [Request.broadcast]: socketAddress(found.ip.map((byte, position) => (isNetwork(position) ? byte : 0xff))),
     [Request.mask]: socketAddress(found.ip.map((_, position) => (isNetwork(position) ? 0xff : 0))),
+    [Request.destination]: socketAddress(found.ip),
     [Request.queueLength]: ints(0),
+    [Request.hardware]: ints(0),
     [Request.mtu]: ints(found.mtu),
     [Request.mac]: Buffer.concat([ints(found.type).subarray(0, 2), found.mac]),
   };
@@ -143,7 +156,7 @@ export function describeInterface(call: Call, request: number): Reply {
 
 function interfacesOf({ machine }: System): Interface[] {
   const ip = ipBytes(machine.address);
-  const flags = Flag.up | Flag.running;
+  const flags = Flag.up | Flag.running | Flag.hasCarrier;
   return [
     {
       index: 1,

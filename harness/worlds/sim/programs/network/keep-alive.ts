@@ -11,15 +11,21 @@ const defaultProbes: Probes = { interval: 1_000_000_000, count: 10 };
 export function startKeepAlive(socket: Socket, idle: Nanos, { interval, count } = defaultProbes): Alarm {
   const { scheduler, internet } = socket.host.kernel;
   let unanswered = 0;
+  let answeredAt = scheduler.now;
   const alarm = createAlarm(scheduler, () => {
     const { host, peer, heardAt } = socket;
     const isDue = scheduler.now >= heardAt + idle && socket.sender.isIdle();
     if (isDue && !(internet.isReachable(host, peer.host) && internet.isReachable(peer.host, host))) {
-      if (++unanswered > count) socket.fail('ETIMEDOUT');
+      // A user timeout takes the place of the count, once a probe is unanswered.
+      const { userTimeout } = socket.sender;
+      const isOverdue = unanswered > 0 && scheduler.now - Math.max(heardAt, answeredAt) >= userTimeout;
+      if (Number.isFinite(userTimeout) ? isOverdue : unanswered >= count) socket.fail('ETIMEDOUT');
       else alarm.set(scheduler.now + interval);
+      unanswered++;
       return;
     }
     unanswered = 0;
+    if (isDue) answeredAt = scheduler.now;
     if (isDue && !peer.isConnected()) peer.sendReset();
     alarm.set(Math.max(scheduler.now + interval, (isDue ? scheduler.now : heardAt) + idle));
   });

@@ -28,6 +28,7 @@ static bool both_have(const Socket *one, const Socket *other, int option) {
   return option_of(one, SOL_SOCKET, option) && option_of(other, SOL_SOCKET, option);
 }
 
+// Linux also wants the same user for SO_REUSEPORT, but permissions are not enforced here.
 static bool may_share(const Socket *socket, const Socket *other) {
   if (!is_internet(socket)) return false;
   return both_have(socket, other, SO_REUSEPORT) ||

@@ -24,6 +24,7 @@ void receive_end(Socket *socket) {
 
 static void leave_peer(Socket *socket, bool resets) {
   Socket *peer = socket->peer;
+  ASSERT(peer->peer == socket);
   socket->peer = peer->peer = NULL;
   if (socket->family == AF_UNIX) {
     fail_connection(peer, resets ? ECONNRESET : 0);
@@ -90,6 +91,7 @@ static void begin_tcp(Socket *socket) {
   attach_to_network(socket);
   NOTIFY(NOTICE_CONNECT, socket->id, socket->remote.ip, socket->remote.port, socket->is_bound ? socket->local.port : 0);
   socket->local.port = await_result(ask_simulator());
+  apply_keep_alive(socket);
 }
 
 static void forget_connection(Socket *socket) {

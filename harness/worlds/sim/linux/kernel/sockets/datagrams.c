@@ -42,6 +42,7 @@ long read_datagram(Socket *socket, Transfer *transfer, Envelope *envelope) {
 
   Header header = first_header(socket);
   size_t size = sizeof header + header.size;
+  ASSERT(size <= socket->received.size);
   const uint8_t *bytes = (uint8_t *)buffer_front(&socket->received) + sizeof header;
   envelope->is_truncated = header.size > transfer->left;
   if (!give_bytes(transfer, bytes, MIN(header.size, transfer->left))) return -EFAULT;

@@ -28,6 +28,7 @@ static Socket *first_connection(const Socket *listener) {
 }
 
 static void drop_first_connection(Socket *listener) {
+  ASSERT(listener->queued > 0 && listener->received.size == listener->queued * sizeof(Socket *));
   Socket *socket = first_connection(listener);
   buffer_drop(&listener->received, sizeof socket);
   listener->queued--;

@@ -56,6 +56,7 @@ static const Option options[] = {
     {IPPROTO_IPV6, IPV6_DONTFRAG, FLAG(0)},
     // No effect: they are for routing rules, queues and processors, of which a node has no choice.
     {SOL_SOCKET, SO_PRIORITY, ANY(0)},
+    {SOL_SOCKET, SO_DONTROUTE, FLAG(0)},
     {SOL_SOCKET, SO_MARK, ANY(0)},
     {SOL_SOCKET, SO_INCOMING_CPU, ANY(-1)},
     {SOL_SOCKET, SO_INCOMING_NAPI_ID, ANY(0)},

@@ -17,10 +17,11 @@ static long missing_option(int level, int name) {
   return missing(level == IPPROTO_TCP ? "TCP option" : "IP or UDP option", name, ENOPROTOOPT);
 }
 
-// Keep-alive has nothing to do on loopback, where no peer vanishes.
+// The user timeout also limits the handshake. Keep-alive has nothing to do on loopback, where no peer vanishes.
 void apply_keep_alive(const Socket *socket) {
-  if (socket->id == 0 || socket->type != SOCK_STREAM || socket->state != CONNECTED) return;
-  int idle = option_of(socket, SOL_SOCKET, SO_KEEPALIVE) ? option_of(socket, IPPROTO_TCP, TCP_KEEPIDLE) : 0;
+  if (socket->id == 0 || socket->type != SOCK_STREAM || socket->state == LISTENING) return;
+  bool probes = socket->state == CONNECTED && option_of(socket, SOL_SOCKET, SO_KEEPALIVE);
+  int idle = probes ? option_of(socket, IPPROTO_TCP, TCP_KEEPIDLE) : 0;
   int interval = option_of(socket, IPPROTO_TCP, TCP_KEEPINTVL), count = option_of(socket, IPPROTO_TCP, TCP_KEEPCNT);
   NOTIFY(NOTICE_KEEP_ALIVE, socket->id, idle, interval, count, option_of(socket, IPPROTO_TCP, TCP_USER_TIMEOUT));
 }
@@ -190,8 +191,9 @@ static long get_value(Socket *socket, int level, int name, OptionValue *value) {
   case KEY(SOL_SOCKET, SO_PEERSEC):
     // As without a security module.
     return -ENOPROTOOPT;
+  case KEY(SOL_SOCKET, SO_BINDTODEVICE):
   case KEY(IPPROTO_IP, IP_OPTIONS):
-    // No packet has any.
+    // These are empty, because setting them is noted as a gap.
     return 0;
   case KEY(IPPROTO_TCP, TCP_CONGESTION):
     memcpy(value->name, socket->options.uses_reno ? "reno" : "cubic", sizeof "reno");

@@ -45,6 +45,7 @@ static unsigned poll_socket(File *file) {
 
 static size_t unread_in_socket(File *file) {
   const Socket *socket = (Socket *)file;
+  // Linux fails with EINVAL, which no program waits for.
   if (socket->state == LISTENING) return 0;
   return socket->type == SOCK_STREAM ? socket->received.size : next_datagram_size(socket);
 }

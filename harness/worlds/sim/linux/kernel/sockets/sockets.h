@@ -14,7 +14,7 @@
 #define UDP_SEGMENT_SIZE 103
 #define UDP_MERGE_SEGMENTS 104
 
-struct Address {
+typedef struct Address {
   uint32_t ip;   // in host order
   uint32_t port; // netlink uses all 32 bits
   bool is_ipv6;  // then INADDR_ANY stands for `::`, and INADDR_LOOPBACK for `::1`
@@ -23,13 +23,13 @@ struct Address {
   uint8_t name_size;
   char name[sizeof(((struct sockaddr_un *)0)->sun_path) + 1];
   ino_t inode;
-};
+} Address;
 
 // The files of one SCM_RIGHTS message.
-struct Rights {
+typedef struct Rights {
   size_t count;
   File *files[253];
-};
+} Rights;
 
 // What the IP header of a datagram says, apart from its source.
 typedef struct {

@@ -165,7 +165,22 @@ CASE(ipv6_packet_details) {
   show_controls(receiver, 200);
 }
 
-static void show_diagnosis(int port, int states) {
+static ino_t inode_of(int descriptor) {
+  struct stat status;
+  return fstat(descriptor, &status) < 0 ? 0 : status.st_ino;
+}
+
+// Prints the columns of the socket's row that are the same in each run.
+static void show_row(const char *path, const char *format, int descriptor) {
+  FILE *table = fopen(path, "r");
+  for (char columns[3][64]; fgets(buffer, 999, table) != NULL;) {
+    ino_t inode;
+    if (sscanf(buffer, format, columns[0], columns[1], columns[2], &inode) == 4 && inode == inode_of(descriptor))
+      printf("%s: %s %s %s\n", path, columns[0], columns[1], columns[2]);
+  }
+}
+
+static void show_diagnosis(int listener, int port, int states) {
   struct {
     struct nlmsghdr header;
     struct inet_diag_req_v2 body;
@@ -178,20 +193,41 @@ static void show_diagnosis(int port, int states) {
       if (each->nlmsg_type != SOCK_DIAG_BY_FAMILY) return;
       if (entry->id.idiag_sport != port) continue;
       printf("%d %x %d %d ", entry->idiag_state, entry->id.idiag_src[0], entry->idiag_rqueue, entry->idiag_wqueue);
-      SHOW(entry->idiag_inode != 0);
+      SHOW(entry->idiag_inode == inode_of(listener));
     }
   }
 }
 
 CASE(socket_lists) {
   struct sockaddr_in address = ipv4("127.0.0.1", 0);
-  close(3);
-  SHOW(listen(bound_socket(SOCK_STREAM, &address), 7));
+  int listener = bound_socket(SOCK_STREAM, &address);
+  SHOW(listen(listener, 7));
   SHOW(write(connected(SOCK_STREAM, &address), "hello", 5));
-  await(3, POLLIN);
-  show_diagnosis(address.sin_port, 1 << TCP_LISTEN);
-  await(accept(3, NULL, NULL), POLLIN);
-  show_diagnosis(address.sin_port, 1 << TCP_ESTABLISHED);
+  await(listener, POLLIN);
+  show_diagnosis(listener, address.sin_port, 1 << TCP_LISTEN);
+  int server = accept(listener, NULL, NULL), pair[2];
+  await(server, POLLIN);
+  show_diagnosis(listener, address.sin_port, 1 << TCP_ESTABLISHED);
+
+  const char *internet = "%*s %[^:]:%*s %*s %s %s %*s %*s %*s %*s %lu";
+  show_row("/proc/net/tcp", internet, listener);
+  show_row("/proc/net/tcp", internet, server);
+  show_row("/proc/net/udp", internet, connected(SOCK_DGRAM, &address));
+  socketpair(AF_UNIX, SOCK_SEQPACKET, 0, pair);
+  show_row("/proc/net/unix", "%*s %*s %*s %s %s %s %lu", pair[0]);
+}
+
+// Has an idle connection to a node that is then cut off, and tries a new one.
+CASE(impatient_caller) {
+  struct sockaddr_in address = ipv4(arguments[0], 80);
+  for (int i = 0; i < 2; i++) {
+    int caller = socket(AF_INET, SOCK_STREAM, 0);
+    set(caller, SOL_SOCKET, SO_KEEPALIVE, 1);
+    set(caller, IPPROTO_TCP, TCP_KEEPIDLE, 1);
+    set(caller, IPPROTO_TCP, TCP_KEEPINTVL, 1);
+    set(caller, IPPROTO_TCP, TCP_USER_TIMEOUT, 2500);
+    if (show("connect", connect(caller, &address, sizeof address)) == 0) show("read", read(caller, buffer, 1));
+  }
 }
 
 // Prints the address of `n2` whenever that changes.
