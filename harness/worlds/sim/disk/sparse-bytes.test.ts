@@ -24,6 +24,17 @@ test('behaves like a plain array across the edges of its chunks', () => {
   fc.assert(property);
 });
 
+test('a copy and its original do not see the changes of each other', () => {
+  const original = new SparseBytes();
+  original.write(0, Uint8Array.of(1, 2, 3));
+  const [whole, short] = [original.prefix(3), original.prefix(1)];
+  const view = original.view(0, 3);
+  whole.write(1, Uint8Array.of(8));
+  original.write(0, Uint8Array.of(9));
+  expect([original, whole, short].map((bytes) => [...bytes.read(0, 3)])).toEqual([[9, 2, 3], [1, 8, 3], [1]]);
+  expect([...view]).toEqual([1, 2, 3]);
+});
+
 test('a hole takes no memory', () => {
   const sparse = new SparseBytes();
   sparse.write(2 ** 36, Uint8Array.of(1));

@@ -5,10 +5,12 @@ const smallestChunk = 1024;
 
 export class SparseBytes {
   length = 0;
-  /** The size of all chunks. */
+  /** The size of all chunks, including shared ones. */
   footprint = 0;
   /** Has holes. A chunk grows by doubling, and all bytes past `length` are 0. */
   private chunks: Uint8Array[] = [];
+  /** The indexes of the chunks that a copy may also have. They are copied before they change. */
+  private shared: Set<number> | undefined;
 
   /** Returns a copy. */
   read(start: number, wantedEnd: number): Uint8Array {
@@ -21,6 +23,15 @@ export class SparseBytes {
       at += chunkSize - within;
     }
     return result;
+  }
+
+  /** Like `read`, but it may be no copy. It is valid until the next change, or for good if a `prefix` came just before. */
+  view(start: number, wantedEnd: number): Uint8Array {
+    const within = start % chunkSize;
+    const size = Math.min(wantedEnd, this.length) - start;
+    const chunk = this.chunks[(start - within) / chunkSize];
+    const isInChunk = chunk !== undefined && size > 0 && within + size <= chunk.length;
+    return isInChunk ? chunk.subarray(within, within + size) : this.read(start, wantedEnd);
   }
 
   write(offset: number, bytes: Uint8Array): void {
@@ -38,7 +49,7 @@ export class SparseBytes {
     if (length < this.length) {
       const last = Math.floor(length / chunkSize);
       this.footprint -= this.chunks.splice(last + 1).reduce((sum, chunk) => sum + chunk.length, 0);
-      this.chunks[last]?.fill(0, length % chunkSize);
+      if (this.chunks[last] !== undefined) this.reserve(last, 0).fill(0, length % chunkSize);
     }
     this.length = length;
   }
@@ -46,7 +57,9 @@ export class SparseBytes {
   /** A copy of the first `length` bytes. */
   prefix(length: number): SparseBytes {
     const copy = new SparseBytes();
-    copy.chunks = this.chunks.map((chunk) => chunk.slice());
+    copy.chunks = this.chunks.slice();
+    this.shared = new Set(this.chunks.flatMap((_, index) => index));
+    copy.shared = new Set(this.shared);
     copy.length = this.length;
     copy.footprint = this.footprint;
     copy.resize(length);
@@ -62,8 +75,12 @@ export class SparseBytes {
 
   private reserve(index: number, size: number): Uint8Array {
     const chunk = this.chunks[index];
-    if (chunk !== undefined && chunk.length >= size) return chunk;
-    const grown = new Uint8Array(Math.min(chunkSize, Math.max(size, 2 * (chunk?.length ?? 0), smallestChunk)));
+    const isShared = this.shared?.delete(index) === true;
+    const isLargeEnough = chunk !== undefined && chunk.length >= size;
+    if (isLargeEnough && !isShared) return chunk;
+    const grown = new Uint8Array(
+      isLargeEnough ? chunk.length : Math.min(chunkSize, Math.max(size, 2 * (chunk?.length ?? 0), smallestChunk)),
+    );
     if (chunk !== undefined) grown.set(chunk);
     this.chunks[index] = grown;
     this.footprint += grown.length - (chunk?.length ?? 0);

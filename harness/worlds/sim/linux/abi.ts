@@ -74,22 +74,31 @@ export function struct<Name extends string>(
 ): (values: Partial<Record<Name, number | bigint>>) => Buffer {
   const entries = Object.entries(fields) as [Name, Field][];
   return (values) => {
-    const bytes = Buffer.alloc(size);
+    const bytes = Buffer.allocUnsafe(size).fill(0);
     for (const [name, [offset, width]] of entries) {
       const value = values[name] ?? 0;
       if (width === 'time') writeTime(bytes, BigInt(value), offset);
-      else if (width === 8) bytes.writeBigInt64LE(BigInt(value), offset);
+      else if (width === 8) writeLong(bytes, value, offset);
       else bytes.writeUIntLE(Number(value) >>> 0, offset, width);
     }
     return bytes;
   };
 }
 
+function writeLong(bytes: Buffer, value: number | bigint, offset: number): void {
+  if (typeof value === 'bigint') {
+    bytes.writeBigInt64LE(value, offset);
+  } else {
+    bytes.writeUInt32LE(value >>> 0, offset);
+    bytes.writeInt32LE(Math.floor(value / 2 ** 32), offset + 4);
+  }
+}
+
 function writeTime(bytes: Buffer, time: bigint, offset: number): void {
   // The fraction of a time before 1970 is positive too.
   const fraction = ((time % second) + second) % second;
-  bytes.writeBigInt64LE((time - fraction) / second, offset);
-  bytes.writeBigInt64LE(fraction, offset + 8);
+  writeLong(bytes, (time - fraction) / second, offset);
+  writeLong(bytes, Number(fraction), offset + 8);
 }
 
 export const longs = (...values: readonly (number | bigint)[]): Uint8Array =>

@@ -4,7 +4,7 @@ import { At, Errno, type ErrorName, isPipe, longAt, Missing } from '../abi.ts';
 import { type Inode, kernelInode } from '../files/inode.ts';
 import { existing, lookUp } from '../files/lookup.ts';
 import type { OpenFile } from '../files/open-files.ts';
-import type { Place } from '../files/walk.ts';
+import type { FollowsLast, Place } from '../files/walk.ts';
 import type { Notice } from '../link/protocol.ts';
 import type { Process, System } from '../system.ts';
 import { Open } from '../x86-64.ts';
@@ -27,6 +27,8 @@ export type Reply =
 export type Handlers = Readonly<Record<string, (call: Call) => Reply>>;
 
 const maxPathSize = 4096;
+/** In the bytes of a call, after its arguments: the position of a path that the kernel has included or -1, and that path. */
+const [includedPosition, includedPath] = [48, 56];
 
 export class Call implements Caller {
   readonly system: System;
@@ -58,6 +60,8 @@ export class Call implements Caller {
   }
 
   text(index: number): string {
+    const included = this.args.subarray(includedPath);
+    if (this.args.readInt32LE(includedPosition) === index && isUtf8(included)) return included.toString();
     return this.peekText(this.long(index), maxPathSize);
   }
 
@@ -83,12 +87,12 @@ export class Call implements Caller {
   }
 
   /** Resolves a path, relative to the working folder. */
-  place(index: number, followsLast: boolean): Place<Inode> {
+  place(index: number, followsLast: FollowsLast): Place<Inode> {
     return lookUp(this, this.process.workingFolder, this.text(index), followsLast);
   }
 
   /** Resolves a descriptor of a folder and the path after it. */
-  placeAt(index: number, followsLast: boolean, path = this.text(index + 1)): Place<Inode> {
+  placeAt(index: number, followsLast: FollowsLast, path = this.text(index + 1)): Place<Inode> {
     if (path === '') throw new Errno('ENOENT');
     return lookUp(this, path.startsWith('/') ? this.process.workingFolder : this.folder(index), path, followsLast);
   }

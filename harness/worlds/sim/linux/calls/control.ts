@@ -41,12 +41,6 @@ const RequestType = { blockDevice: 0x12, btrfs: 0x94 };
 const hasExtents = 0x8_0000;
 const entropyBits = 256;
 
-/** From `TCGETS` to the last request of ioctl_tty(2). The kernel has taken those in this range that any file knows. */
-function isForTerminal(request: number): boolean {
-  const typeAndNumber = request & 0xffff;
-  return typeAndNumber >= 0x5401 && typeAndNumber <= 0x545d && request !== Request.unsent;
-}
-
 export const controlCalls: Handlers = {
   flock(call) {
     const { locks } = call.system;
@@ -69,7 +63,6 @@ export const controlCalls: Handlers = {
   ioctl(call) {
     const request = call.int(1) >>> 0;
     const inode = call.inode(0);
-    if (isForTerminal(request) && request !== Request.unread) throw new Errno('ENOTTY');
     if (typeOf(inode) === FileType.socket) return describeInterface(call, request);
     return controlFile(call, inode, request);
   },
@@ -86,15 +79,18 @@ function controlFile(call: Call, inode: Inode, request: number): Reply {
   throw isForOthers ? new Errno('ENOTTY') : new Missing('ENOTTY', `request ${hex(request)}`);
 }
 
+const canBeLocked = (inode: Inode): boolean => inode.lastPath !== '' && !isPipe(inode);
+
 function lockedFile(call: Call): OpenFile {
-  const inode = call.inode(0);
-  if (inode.lastPath === '' || isPipe(inode)) throw new Missing('EINVAL', 'a lock on a pipe or a socket');
+  if (!canBeLocked(call.inode(0))) throw new Missing('EINVAL', 'a lock on a pipe or a socket');
   return call.file(0);
 }
 
 /** Linux does not promise to detect a deadlock, and here the processes in one wait for ever. */
 function lockRecord(call: Call, { action, owner }: LockCommand): Reply {
   const { locks } = call.system;
+  // Programs ask this of their standard input, to learn whether the kernel has the command.
+  if (action === 'test' && !canBeLocked(call.inode(0))) return call.output(2, describeConflict(undefined));
   const file = lockedFile(call);
   const request = call.bytes(2, 32);
   const [type, length] = [request.readUInt16LE(0), longAt(request, 16)];

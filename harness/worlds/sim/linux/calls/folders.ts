@@ -1,8 +1,9 @@
 /** Lists folders, and changes the working folder. */
-import { resolve } from 'node:path';
+import { dirname } from 'node:path';
 import { Errno, isFolder, roundUp, struct, typeOf } from '../abi.ts';
 import type { Inode } from '../files/inode.ts';
 import { existing, inodeAt, namesIn } from '../files/lookup.ts';
+import { childOf } from '../files/walk.ts';
 import type { Call, Handlers, Reply } from './call.ts';
 
 const headerSize = 19;
@@ -19,9 +20,7 @@ export const folderCalls: Handlers = {
   getdents64(call) {
     const file = call.file(0, 'ENOTDIR');
     const folder = pathOfFolder(call, file.inode);
-    // ext4 lists names in the order of their hashes, so a program must not rely on any order.
-    if (file.position === 0 || file.listing === undefined)
-      file.listing = ['.', '..', ...call.system.machine.random.shuffle(namesIn(call, folder))];
+    if (file.position === 0 || file.listing === undefined) file.listing = listingOf(call, file.inode, folder);
     const records: Buffer[] = [];
     let room = call.int(2);
     for (const name of file.listing.slice(file.position)) {
@@ -29,7 +28,7 @@ export const folderCalls: Handlers = {
       if (size > room && records.length === 0) throw new Errno('EINVAL');
       if (size > room) break;
       file.position++;
-      const inode = inodeAt(call, resolve(folder, name));
+      const inode = inodeAt(call, pathIn(folder, name));
       if (inode === undefined) continue;
       if (name !== '.' && name !== '..') call.system.machine.spared.sawName(inode.content);
       const header = encodeHeader({ inode: inode.number, next: file.position, size, type: typeOf(inode) >> 12 });
@@ -39,6 +38,22 @@ export const folderCalls: Handlers = {
     return call.output(1, Buffer.concat(records), call.int(2) - room);
   },
 };
+
+/** ext4 lists names in the order of their hashes. So a program may rely on no order, except that it stays the same. */
+function listingOf(call: Call, folder: Inode, path: string): readonly string[] {
+  const { machine, files } = call.system;
+  const drawn = ['.', '..', ...machine.random.shuffle(namesIn(call, path))];
+  const names = new Set(drawn);
+  const previous = files.listings.get(folder);
+  if (previous?.length === names.size && previous.every((name) => names.has(name))) return previous;
+  files.listings.set(folder, drawn);
+  return drawn;
+}
+
+function pathIn(folder: string, name: string): string {
+  if (name === '.') return folder;
+  return name === '..' ? dirname(folder) : childOf(folder, name);
+}
 
 function enter({ process }: Call, folder: Inode): Reply {
   if (!isFolder(folder)) throw new Errno('ENOTDIR');

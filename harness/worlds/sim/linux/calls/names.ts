@@ -14,28 +14,28 @@ const Rename = { noReplace: 1, exchange: 2, whiteout: 4 };
 const setGroupId = 0o2000;
 
 export const nameCalls: Handlers = {
-  mkdir: (call) => makeFolder(call, call.place(0, false), call.int(1)),
-  mkdirat: (call) => makeFolder(call, call.placeAt(0, false), call.int(2)),
-  mknod: (call) => makeNode(call, call.place(0, false), call.int(1)),
-  mknodat: (call) => makeNode(call, call.placeAt(0, false), call.int(2)),
-  symlink: (call) => makeLink(call, call.place(1, false)),
-  symlinkat: (call) => makeLink(call, call.placeAt(1, false)),
+  mkdir: (call) => makeFolder(call, call.place(0, 'never'), call.int(1)),
+  mkdirat: (call) => makeFolder(call, call.placeAt(0, 'never'), call.int(2)),
+  mknod: (call) => makeNode(call, call.place(0, 'never'), call.int(1)),
+  mknodat: (call) => makeNode(call, call.placeAt(0, 'never'), call.int(2)),
+  symlink: (call) => makeLink(call, call.place(1, 'never')),
+  symlinkat: (call) => makeLink(call, call.placeAt(1, 'never')),
   readlink: (call) => readLink(call, call.place(0, false), 1),
   readlinkat: (call) => readLink(call, call.placeAt(0, false), 2),
-  link: (call) => link(call, existing(call.place(0, false)), call.place(1, false)),
+  link: (call) => link(call, existing(call.place(0, false)), call.place(1, 'never')),
   linkat(call) {
     const flags = call.int(4);
     if (flags & ~(At.follow | At.emptyPath)) throw new Errno('EINVAL');
-    return link(call, call.inodeAt(0, flags & At.follow ? flags : flags | At.noFollow), call.placeAt(2, false));
+    return link(call, call.inodeAt(0, flags & At.follow ? flags : flags | At.noFollow), call.placeAt(2, 'never'));
   },
-  rename: (call) => rename(call, call.place(0, false), call.place(1, false), 0),
-  renameat: (call) => rename(call, call.placeAt(0, false), call.placeAt(2, false), 0),
-  renameat2: (call) => rename(call, call.placeAt(0, false), call.placeAt(2, false), call.int(4)),
-  unlink: (call) => remove(call, call.place(0, false), false),
-  rmdir: (call) => remove(call, call.place(0, false), true),
+  rename: (call) => rename(call, call.place(0, 'never'), call.place(1, 'never'), 0),
+  renameat: (call) => rename(call, call.placeAt(0, 'never'), call.placeAt(2, 'never'), 0),
+  renameat2: (call) => rename(call, call.placeAt(0, 'never'), call.placeAt(2, 'never'), call.int(4)),
+  unlink: (call) => remove(call, call.place(0, 'never'), false),
+  rmdir: (call) => remove(call, call.place(0, 'never'), true),
   unlinkat(call) {
     if (call.int(2) & ~At.removeFolder) throw new Errno('EINVAL');
-    return remove(call, call.placeAt(0, false), call.int(2) !== 0);
+    return remove(call, call.placeAt(0, 'never'), call.int(2) !== 0);
   },
 };
 
@@ -99,13 +99,12 @@ function rename(call: Call, from: Name, to: Name, flags: number): Reply {
   const { tree } = call.system;
   if (flags & Rename.whiteout) throw new Missing('EINVAL', `flags ${hex(flags)}`);
   if (![0, Rename.noReplace, Rename.exchange].includes(flags)) throw new Errno('EINVAL');
-  const detour = from.detour ?? to.detour;
-  if (detour !== undefined) throw new Errno(detour === 'link' ? 'ENOTDIR' : 'EBUSY');
+  if ((from.dots ?? to.dots) !== undefined) throw new Errno('EBUSY');
   if (flags === Rename.exchange) return exchange(call, from, to);
   const inode = existing(from);
   if (flags === Rename.noReplace && to.found !== undefined) throw new Errno('EEXIST');
+  if ((from.needsFolder || to.needsFolder) && !isFolder(inode)) throw new Errno('ENOTDIR');
   if (inode === to.found) return 0;
-  if (to.needsFolder && !isFolder(inode)) throw new Errno('ENOTDIR');
   if (isWithin(to.path, from.path)) throw new Errno('EINVAL');
   if (isWithin(from.path, to.path)) throw new Errno('ENOTEMPTY');
   if (tree.isMountPoint(from.path)) throw new Errno('EBUSY');
@@ -122,10 +121,9 @@ function exchange({ system: { tree } }: Call, one: Name, other: Name): Reply {
   return 0;
 }
 
-const detourErrors = { '.': 'EINVAL', '..': 'ENOTEMPTY', link: 'ENOTDIR' } as const;
-
 function remove(call: Call, name: Name, asFolder: boolean): Reply {
-  if (name.detour === 'link' || (asFolder && name.detour !== undefined)) throw new Errno(detourErrors[name.detour]);
+  if (asFolder && name.dots !== undefined) throw new Errno(name.dots === '.' ? 'EINVAL' : 'ENOTEMPTY');
+  if (name.needsFolder && !isFolder(existing(name))) throw new Errno('ENOTDIR');
   requireRemovable(call, name, asFolder);
   call.system.tree.requireWritable(name.path);
   call.system.tree.remove(name.path);

@@ -57,8 +57,10 @@ function openExisting(call: Call, inode: Inode, flags: number): number {
   const { descriptor, device, ignoresWrites } = inode.original;
   if (flags & Open.directory && !isFolder(inode)) throw new Errno('ENOTDIR');
   if (flags & Open.path) return install(call, inode, flags);
-  if (descriptor !== undefined)
-    return call.system.link.perform('duplicate', [descriptor.number, flags, descriptor.process]).values[0];
+  if (descriptor !== undefined) {
+    call.system.link.add('duplicate', [descriptor.number, flags, descriptor.process]);
+    return 0;
+  }
 
   const changes = canWrite({ flags }) || (flags & Open.truncate) !== 0;
   if (inode.target !== undefined) throw new Errno('ELOOP');
@@ -90,9 +92,11 @@ function openUnnamed(call: Call, folder: Inode, flags: number, mode: number): nu
   return install(call, inode, flags);
 }
 
+/** The kernel chooses the descriptor, and returns that to the program in place of 0. */
 function install({ system: { files, link } }: Call, inode: Inode, flags: number): number {
   if (canWrite({ flags })) inode.isAppendedTo = (flags & Open.append) !== 0;
   const { handle } = files.open(inode, flags);
-  if (flags & Open.path) return link.perform('install', [handle, flags]).values[0];
-  return link.perform('install', [handle, flags | Open.largeFile, isPipe(inode) ? inode.number : 0]).values[0];
+  if (flags & Open.path) link.add('install', [handle, flags]);
+  else link.add('install', [handle, flags | Open.largeFile, isPipe(inode) ? inode.number : 0]);
+  return 0;
 }

@@ -36,6 +36,8 @@ const encodeStatfs = struct(120, {
 
 const basicFields = 0x7ff;
 const diskBlocks = (64 * 2 ** 30) / pageSize;
+/** It does not depend on the files, which are far smaller than the disk. */
+const usedBlocks = 2 ** 30 / pageSize;
 const deviceNumbers = { null: 0x103, zero: 0x105, full: 0x107, random: 0x109, terminal: 0x500 };
 const Access = { execute: 1, write: 2, all: 7 };
 
@@ -82,7 +84,7 @@ function statusOf(call: Call, inode: Inode): Parameters<typeof encodeStat>[0] {
 
 function describeDisk(call: Call, { lastPath }: Inode): Reply {
   const faults = call.system.tree.diskOf(lastPath).faults();
-  const free = faults.some(({ kind }) => kind === 'disk-full') ? 0 : diskBlocks;
+  const free = faults.some(({ kind }) => kind === 'disk-full') ? 0 : diskBlocks - usedBlocks;
   const sizes = {
     blockSize: pageSize,
     fragmentSize: pageSize,

@@ -60,7 +60,7 @@ export class FileMemory {
       start = nextData(start + pieceSize)
     ) {
       const size = readSync(this.descriptor, piece, 0, Math.min(pieceSize, end - start), start);
-      const known = content.read(start, start + size);
+      const known = content.view(start, start + size);
       if (piece.compare(known, 0, size, 0, size) === 0) continue;
       if (!this.hasSpace(size)) return;
       this.inode.isChanged = true;

@@ -49,7 +49,7 @@ describe.skipIf(lacksLinux('the files of Linux programs'))('a Linux program', { 
       '/dev/log',
     ];
     const optional = ['/sys/fs/cgroup/memory.max', '/sys/kernel/mm/transparent_hugepage/enabled'];
-    const lacking = ['/proc/self/ns/net', '/proc/net/raw', '/proc/sys/vm/drop_caches', '/dev/ptmx'];
+    const lacking = ['/proc/self/ns/net', '/proc/net/packet', '/proc/sys/vm/drop_caches', '/dev/ptmx'];
     const bed = await runCase(['read_files', ...present, ...absentInContainer, ...optional, ...lacking]);
     expect(bed.printed().filter((line) => line.endsWith('No such file or directory'))).toHaveLength(11);
     expect([...bed.gaps]).toEqual(lacking.map((path) => `the file \`${path}\``));

@@ -61,6 +61,7 @@ export class Inode {
     return this.content?.length() ?? this.original.data?.length ?? 0;
   }
 
+  /** The result is valid until the file changes. */
   read(offset: number, size: number): Uint8Array {
     const { generate } = this.original;
     if (generate !== undefined) {
@@ -68,7 +69,7 @@ export class Inode {
       return this.generated.subarray(offset, offset + size);
     }
     this.memory?.collect(offset, offset + size);
-    return this.content?.read(offset, offset + size) ?? readEntry(this.original, offset, size);
+    return this.content?.view(offset, offset + size) ?? readEntry(this.original, offset, size);
   }
 
   touch(now: bigint): void {

@@ -4,16 +4,16 @@ import type { Caller } from '../calls/call.ts';
 import { lackingFile } from '../proc/absent.ts';
 import { procInode, procNames } from '../proc/proc.ts';
 import type { Inode } from './inode.ts';
-import { type Place, walk } from './walk.ts';
+import { type FollowsLast, type Place, walk } from './walk.ts';
 
 /** @param folder where a relative path starts */
-export function lookUp(caller: Caller, folder: Inode, given: string, followsLast: boolean): Place<Inode> {
+export function lookUp(caller: Caller, folder: Inode, given: string, followsLast: FollowsLast): Place<Inode> {
   const { tree, gaps } = caller.system;
   const isAbsolute = given.startsWith('/');
   if (!isAbsolute && !isFolder(folder)) throw new Errno('ENOTDIR');
   const start = isAbsolute ? '/' : tree.pathOf(folder);
   // A folder that has been removed is empty, but can still describe itself.
-  if (start === undefined && given === '.') return { path: '', found: folder, needsFolder: false, detour: '.' };
+  if (start === undefined && given === '.') return { path: '', found: folder, needsFolder: false, dots: '.' };
   if (start === undefined) throw new Errno('ENOENT');
   const noteAbsent = (path: string, rest: readonly string[]): void => {
     const file = lackingFile(path, rest);

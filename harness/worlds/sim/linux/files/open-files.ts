@@ -20,6 +20,8 @@ export const canRead = ({ flags }: Pick<OpenFile, 'flags'>): boolean => (flags &
 export const canWrite = ({ flags }: Pick<OpenFile, 'flags'>): boolean => (flags & Open.accessMode) !== Open.readOnly;
 
 export class OpenFiles {
+  /** The last listing of each folder. */
+  readonly listings = new WeakMap<Inode, readonly string[]>();
   private readonly locks: Locks;
   private readonly byHandle = new Map<number, OpenFile>();
   private lastHandle = 0;

@@ -76,7 +76,10 @@ export class Tree {
   }
 
   isData(path: string): boolean {
-    return this.dataFolder !== undefined && isWithin(path, this.dataFolder);
+    const { dataFolder } = this;
+    // This is `isWithin` without a new string, since it runs for each name of each path.
+    if (dataFolder === undefined || !path.startsWith(dataFolder)) return false;
+    return path.length === dataFolder.length || path[dataFolder.length] === '/' || dataFolder === '/';
   }
 
   /** The container's other mounts are part of the root, so a name can move between them. */
@@ -261,7 +264,9 @@ export class Tree {
   }
 
   private findOriginal(path: string): Inode | undefined {
-    const entry = this.originals.has(path) ? undefined : this.layers.find(path);
+    const known = this.originals.get(path);
+    if (known !== undefined || this.originals.has(path)) return known;
+    const entry = this.layers.find(path);
     if (entry !== undefined) this.originals.set(path, new Inode(this.nextNumber(), path, entry));
     return this.originals.get(path);
   }

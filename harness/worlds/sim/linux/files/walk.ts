@@ -16,9 +16,15 @@ export interface Place<Found> {
   readonly found: Found | undefined;
   /** The path ended in a slash. */
   readonly needsFolder: boolean;
-  /** Set if the path does not end in the name of what it leads to. Such a path cannot remove or rename that. */
-  readonly detour: '.' | '..' | 'link' | undefined;
+  /** Set if the path ends in one of these, and so not in a name that could be removed or renamed. */
+  readonly dots: '.' | '..' | undefined;
 }
+
+/**
+ * Whether a link in the last name is followed. With false, it is if a slash comes after it. A call that changes the name
+ * itself passes `never`, and checks `needsFolder` on its own.
+ */
+export type FollowsLast = boolean | 'never';
 
 const maxLinks = 40;
 const maxNameLength = 255;
@@ -33,14 +39,14 @@ export function walk<Found extends Walkable<Found>>(
   find: (path: string) => Found | undefined,
   start: string,
   given: string,
-  followsLast: boolean,
+  followsLast: FollowsLast,
   onAbsent?: (path: string, rest: readonly string[]) => void,
 ): Place<Found> {
   if (given === '') throw new Errno('ENOENT');
-  const needsFolder = given.endsWith('/');
+  let needsFolder = given.endsWith('/');
   const names = namesIn(given);
   const last = names.at(-1);
-  let detour: Place<Found>['detour'] = last === '.' || last === '..' ? last : undefined;
+  const dots = last === '.' || last === '..' ? last : undefined;
   let path = given.startsWith('/') ? '/' : start;
   let found = find(path);
   let links = 0;
@@ -52,18 +58,19 @@ export function walk<Found extends Walkable<Found>>(
     path = name === '..' ? dirname(path) : childOf(path, name);
     found = find(path);
     if (found === undefined) onAbsent?.(path, names);
-    if (found?.target === undefined || (names.length === 0 && !followsLast && !needsFolder)) continue;
+    if (found?.target === undefined) continue;
+    if (names.length === 0 && (followsLast === 'never' || !(followsLast || needsFolder))) continue;
     if (++links > maxLinks) throw new Errno('ELOOP');
-    if (names.length === 0) detour ??= 'link';
     const { target, referent } = found;
+    needsFolder ||= names.length === 0 && target.endsWith('/');
     if (referent === undefined) {
       names.unshift(...namesIn(target));
       path = target.startsWith('/') ? '/' : dirname(path);
     }
     found = referent ?? find(path);
   }
-  if (needsFolder && found !== undefined && !isFolder(found)) throw new Errno('ENOTDIR');
-  return { path, found, needsFolder, detour };
+  if (followsLast !== 'never' && needsFolder && found !== undefined && !isFolder(found)) throw new Errno('ENOTDIR');
+  return { path, found, needsFolder, dots };
 }
 
 const namesIn = (path: string): string[] => path.split('/').filter((name) => name !== '');

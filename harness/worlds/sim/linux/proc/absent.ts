@@ -12,7 +12,7 @@ const inContainer: Readonly<Record<string, string>> = {
   '/proc/self': `arch_status attr autogroup auxv clear_refs loginuid map_files mem ns numa_maps pagemap personality
     projid_map sched sessionid stack syscall timens_offsets timers timerslack_ns`,
   '/proc/self/net': `anycast6 dev_* fib_* icmp* igmp* ip6_* ip_* ipv6_route mcfilter* netfilter netlink nf_* packet
-    protocols psched ptype raw* rt6_stats rt_* snmp6 sockstat6 softnet_stat stat udplite* xfrm_stat`,
+    protocols psched ptype rt6_stats rt_* snmp6 sockstat6 softnet_stat stat xfrm_stat`,
   '/proc/sys': 'abi crypto debug dev user',
   '/proc/sys/fs': `binfmt_misc dentry-state dir-notify-enable epoll fanotify inode-* inotify lease* mount-max mqueue
     overflow* pipe-* protected_* quota`,

@@ -5,6 +5,8 @@ import { socketTable } from '../network/tables.ts';
 import type { System } from '../system.ts';
 import { type Children, lines, zeros } from './node.ts';
 
+const socketHeader = '  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode';
+
 const counters = (protocol: string, names: string): string[] => [
   `${protocol}: ${names}`,
   `${protocol}: ${zeros(names.split(' ').length)}`,
@@ -15,6 +17,8 @@ export function networkFiles(system: System): Children {
   const tables = ['tcp', 'tcp6', 'udp', 'udp6', 'unix'] as const;
   return {
     ...Object.fromEntries(tables.map((name) => [name, () => generatedEntry(() => socketTable(system, name))])),
+    // No such socket can exist.
+    ...Object.fromEntries(['raw', 'raw6', 'udplite', 'udplite6'].map((name) => [name, lines(() => [socketHeader])])),
     if_inet6: lines(() => [`${'1'.padStart(32, '0')} 01 80 10 80       lo`]),
     dev: lines(() => [
       'Inter-|   Receive                                                |  Transmit',

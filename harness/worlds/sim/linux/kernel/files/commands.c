@@ -17,6 +17,8 @@ typedef struct {
   char name[16];
 } ThreadReport;
 
+long opened_descriptor;
+
 static long install_opened(int handle, int flags, long pipe_inode) {
   flags &= ~CREATION_FLAGS;
   File *file = pipe_inode == 0 ? create_stored_file(flags) : open_named_pipe(pipe_inode, flags);
@@ -75,10 +77,10 @@ void obey_file_command(const Record *command) {
   const long *values = command->values;
   switch (command->type) {
   case COMMAND_INSTALL:
-    NOTIFY(NOTICE_RESULT, install_opened(values[0], values[1], values[2]));
+    opened_descriptor = install_opened(values[0], values[1], values[2]);
     break;
   case COMMAND_DUPLICATE:
-    NOTIFY(NOTICE_RESULT, reopen(values[0], values[1], find_process(values[2])));
+    opened_descriptor = reopen(values[0], values[1], find_process(values[2]));
     break;
   default: {
     // The simulator knows a process that it has started before the kernel does.

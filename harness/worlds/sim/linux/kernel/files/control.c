@@ -53,6 +53,12 @@ SYSCALL(fcntl, int descriptor, int command, long argument) {
   }
 }
 
+// From TCGETS to the last request of ioctl_tty(2). For a socket, TIOCOUTQ has another meaning.
+static bool is_for_terminal(unsigned request) {
+  unsigned type_and_number = request & 0xffff;
+  return type_and_number >= TCGETS && type_and_number <= TIOCGICOUNT && request != TIOCOUTQ;
+}
+
 SYSCALL(ioctl, int descriptor, unsigned request, int *argument) {
   File *file = find_file(descriptor);
   if (file == NULL || (file->flags & O_PATH)) return -EBADF;
@@ -69,6 +75,6 @@ SYSCALL(ioctl, int descriptor, unsigned request, int *argument) {
     if (file->type->unread == NULL) return forward_current_call();
     return copy_checked(argument, &(int){file->type->unread(file)}, sizeof *argument) ? 0 : -EFAULT;
   default:
-    return forward_current_call();
+    return is_for_terminal(request) ? -ENOTTY : forward_current_call();
   }
 }

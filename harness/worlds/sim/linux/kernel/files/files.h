@@ -112,6 +112,8 @@ void signal_owner(const File *file);
 long control_owner(File *file, int command, long argument);
 
 // commands.c
+// The result of the command that opens a file. It comes with the end of the call, which saves a change of turn.
+extern long opened_descriptor;
 void obey_file_command(const Record *command);
 
 // stored.c

@@ -53,9 +53,10 @@ bool is_stored(const File *file) {
 static long open_file(void) {
   // Without a descriptor, no file may be created or truncated.
   if (free_descriptor(0) < 0) return -EMFILE;
-  long descriptor = forward_current_call();
+  long error = forward_current_call();
+  long descriptor = error < 0 ? error : opened_descriptor;
   if (descriptor < 0) return descriptor;
-  long error = await_other_end(use_file(descriptor));
+  error = await_other_end(use_file(descriptor));
   if (error == 0) return descriptor;
   close_descriptor(descriptor);
   return error;
@@ -70,6 +71,10 @@ SYSCALL(openat, void) {
 }
 
 SYSCALL(creat, void) {
+  return open_file();
+}
+
+SYSCALL(memfd_create, void) {
   return open_file();
 }
 

@@ -31,6 +31,8 @@ CASE(pipes) {
   SHOW(lseek(ends[0], 0, SEEK_SET));
   SHOW(pread(ends[0], buffer, 1, 0));
   SHOW(fsync(ends[1]));
+  struct flock lock = {.l_type = F_WRLCK};
+  SHOW(fcntl(ends[0], F_OFD_GETLK, &lock) ?: lock.l_type);
   SHOW(write(ends[1], buffer, sizeof buffer) == fcntl(ends[0], F_GETPIPE_SZ));
   SHOW(write(ends[1], "x", 1));
   SHOW(events_of(ends[1]));

@@ -185,6 +185,11 @@ CASE(unnamed) {
 }
 
 CASE(more_names) {
+  for (int i = 0; i < 9; i++) mkdir((char[]){'0' + i, '\0'}, 0777);
+  struct dirent **one, **other;
+  int differences = scandir(".", &one, NULL, NULL) - scandir(".", &other, NULL, NULL);
+  for (int i = 0; i < 11; i++) differences += strcmp(one[i]->d_name, other[i]->d_name) != 0;
+  SHOW(differences);
   mkdir("d", 0777);
   put_file("d/f", "inner");
   put_file("g", "outer");
@@ -194,6 +199,9 @@ CASE(more_names) {
     show(detours[i], rmdir(detours[i]));
     show(detours[i], rename(detours[i], "new"));
   }
+  SHOW(symlink("g/", "slash") ?: open("slash", O_RDONLY));
+  SHOW(mkdir("slash/", 0777));
+  SHOW(unlink("g/"));
   int file = open("d/f", O_WRONLY);
   SHOW(renameat2(AT_FDCWD, "d", AT_FDCWD, "absent", RENAME_EXCHANGE));
   SHOW(renameat2(AT_FDCWD, "d", AT_FDCWD, "g", RENAME_EXCHANGE));
