@@ -60,6 +60,8 @@ const encodeRoute = struct(routeSize, { family: [0, 1], prefix: [1, 1], table: [
 
 /** Answers a request of NETLINK_ROUTE. */
 export function describeNetwork(system: System, { type, isDump, body, message }: NetlinkRequest): Buffer[] {
+  // The types come in fours: add, delete, get and set. A container may only get.
+  if (type % 4 !== 2) throw new Errno('EPERM');
   const link = ({ name, mac, mtu, ...rest }: Interface): Buffer =>
     message(
       Message.link,

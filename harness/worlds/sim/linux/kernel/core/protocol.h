@@ -65,13 +65,15 @@ typedef enum {
   COMMAND_POKE,          // address; data
   COMMAND_MAP,           // address, size, protection, flags, real descriptor, offset; or a real path to read
   COMMAND_CREATE_MEMORY, //
-  COMMAND_INSTALL,       // handle, file flags, the inode of a named pipe or 0
-  COMMAND_DUPLICATE,     // descriptor, file flags, process
   COMMAND_DESCRIPTORS,   // process
   COMMAND_THREADS,       // process
   COMMAND_SOCKETS,       //
   COMMAND_CLEAR,         //
   COMMAND_JUMP,          // instruction pointer, stack pointer
+
+  // These come before the COMMAND_RETURN of a call that opens a file, and have no answer.
+  COMMAND_INSTALL,   // handle, file flags, the inode of a named pipe or 0
+  COMMAND_DUPLICATE, // descriptor, file flags, process
 
   // These end the kernel's wait.
   COMMAND_RUN,    // monotonic clock, wall clock since its epoch
