@@ -6,6 +6,10 @@
 // A thread that has made this many calls without waiting is polling. Its calls take longer, to keep the run moving.
 #define POLLING_CALLS 500000
 #define POLLING_CALL_TIME (20 * MICROSECOND)
+// If all calls took equally long, a loop could see each tick of a clock at the same place. MySQL then waits in vain
+// for one between two readings. So after many readings in a row, some take twice as long.
+#define EVEN_READINGS 20000
+#define SLOW_READING_INTERVAL 997
 
 typedef long (*Handler)(long, long, long, long, long, long);
 
@@ -49,12 +53,20 @@ static void return_from_call(long result) {
   deliver_signals(may_restart);
 }
 
+static long duration_of(long number) {
+  long duration = ++current->calls_since_wait > POLLING_CALLS ? POLLING_CALL_TIME : CALL_TIME;
+  bool reads_clock = number == SYS_clock_gettime || number == SYS_gettimeofday || number == SYS_times;
+  current->readings = reads_clock ? current->readings + 1 : 0;
+  bool is_slow = current->readings > EVEN_READINGS && current->readings % SLOW_READING_INTERVAL == 0;
+  return is_slow ? 2 * duration : duration;
+}
+
 void on_system_call(long number) {
   call_count++;
   current->call = number;
   current->spins = 0;
   if (number != SYS_sched_yield && number != SYS_clock_gettime) current->yields = 0;
-  long duration = ++current->calls_since_wait > POLLING_CALLS ? POLLING_CALL_TIME : CALL_TIME;
+  long duration = duration_of(number);
   now += duration;
   current->cpu_time += duration;
   current->process->cpu_time += duration;

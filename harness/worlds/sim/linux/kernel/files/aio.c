@@ -79,7 +79,7 @@ static long submit(unsigned long id, const struct iocb *address) {
   long number = call_for(request.aio_lio_opcode);
   if (number < 0) return number;
   if (request.aio_offset < 0) return -EINVAL;
-  if (file->handle == 0) return missing("the kind of descriptor", request.aio_fildes, EINVAL);
+  if (file->handle == 0) return missing("the file type", file->type->mode, EINVAL);
 
   struct iovec whole = {(void *)request.aio_buf, request.aio_nbytes};
   bool has_parts = request.aio_lio_opcode == IOCB_CMD_PREADV || request.aio_lio_opcode == IOCB_CMD_PWRITEV;

@@ -131,7 +131,7 @@ typedef struct Thread {
   bool is_in_call;
   File *used_files[2];
   unsigned long calls_since_wait;
-  unsigned yields, spins; // in a row
+  unsigned yields, spins, readings; // in a row
 
   uint64_t mask, saved_mask, awaited_signals;
   bool has_saved_mask;

@@ -24,6 +24,8 @@ Space *copy_space(void) {
 }
 
 void switch_to(Thread *thread) {
+  // A kernel stack starts as zeros, and must never be full.
+  ASSERT(*(long *)current->kernel_stack == 0);
   Context *previous = &current->context;
   save_context(previous);
   current = thread;

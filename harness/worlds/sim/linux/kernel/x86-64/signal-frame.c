@@ -31,6 +31,7 @@ bool enter_handler(const SignalAction *action, const siginfo_t *info, uint64_t m
   Frame *frame = (Frame *)((((unsigned long)vectors - sizeof(Frame)) & -16UL) - 8);
 
   Frame content = {.return_address = action->restorer, .info = *info};
+  // The error code of a fault stays 0, because it tells whether the host had the page in memory.
   content.context = (UserContext){
       .signal_stack = stack,
       .registers = *registers,

@@ -3,6 +3,7 @@
 #include <cpuid.h>
 #include <sys/inotify.h>
 #include <sys/shm.h>
+#include <sys/time.h>
 
 static volatile int is_released;
 
@@ -68,6 +69,19 @@ CASE(count_in_memory) {
                    : "+m"(left)
                    :
                    : "eax");
+}
+
+// Measures the resolution of a clock as MySQL does. Printing shifts the second attempt by one call.
+CASE(await_tick) {
+  for (int attempt = 0; attempt < 2; attempt++) {
+    int rounds = 0;
+    for (struct timeval one, other; rounds < 100000; rounds++) {
+      gettimeofday(&one, NULL);
+      gettimeofday(&other, NULL);
+      if (one.tv_usec != other.tv_usec) break;
+    }
+    SHOW(rounds < 100000);
+  }
 }
 
 CASE(count_for_ever) {
