@@ -32,6 +32,10 @@ describe.skipIf(lacksLinux('simulated Linux programs'))('a Linux program', { tim
     expect(lines.filter((line) => /preempted|exited/.test(line))).toEqual([expect.stringContaining('exited with 0')]);
   });
 
+  test('is preempted in a loop whose counter decides nothing', async () => {
+    expect((await runCase(['spin_with_statistics'])).exits).toMatchObject([{ status: 0 }]);
+  });
+
   test('sees a clock tick between two readings, wherever its loop begins', async () => {
     expect((await runCase(['await_tick'])).printed()).toEqual(['rounds < 100000 = 1', 'rounds < 100000 = 1']);
   });

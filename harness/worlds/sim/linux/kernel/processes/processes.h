@@ -154,9 +154,10 @@ void await_events(void);
 
 // spins.c
 typedef enum { SPIN_STEP_AGAIN, SPIN_PREEMPT, SPIN_NOT_FOUND } SpinStep;
-// Hashes of the general and vector registers, and of the general ones with the flags.
 typedef struct {
-  uint64_t registers, rank;
+  // Hashes of the general and vector registers, and of the general ones with the flags.
+  uint64_t registers, with_flags;
+  bool tests_flags; // whether the next instruction is a conditional one
 } SpinState;
 void start_spin_timer(void);
 // Called at each tick of that timer. Returns whether to single-step the thread.

@@ -4,6 +4,9 @@
 // if it can never leave its loop: every register must repeat at every instruction, for several rounds. A single state
 // that comes again proves nothing, because an interpreter has its counters in memory. The thread is then stopped in
 // the state with the lowest hash, which depends only on the loop.
+//
+// A loop may also add to a counter in memory that decides nothing, as MongoDB does for its statistics. It is stopped
+// all the same, since the run could not go on otherwise. The value of that counter then depends on real time.
 #include "processes.h"
 
 #define TICK (10 * MILLISECOND)
@@ -11,7 +14,7 @@
 #define MAX_CPU_TIME (10 * SECOND)
 #define MAX_SPINS 100
 
-#define MAX_LOOP_LENGTH 1500U
+#define MAX_LOOP_LENGTH 4000U
 // A step takes microseconds, so a short computation is only examined for a short loop.
 #define LOOP_LENGTH_PER_TICK 32
 #define ROUNDS 4U
@@ -27,9 +30,10 @@ static unsigned longest_loop;
 
 static struct {
   unsigned count;
-  SpinState states[MAX_STEPS];
+  SpinState *states;
   // For each step, how many of the last states equal the first ones, as in the search of Knuth, Morris and Pratt.
-  unsigned overlaps[MAX_STEPS];
+  unsigned *overlaps;
+  bool has_counter;
   const SpinState *stop;
 } loop;
 
@@ -52,6 +56,10 @@ bool suspects_spin(void) {
 // Returns the shortest period of the registers so far.
 static unsigned add_step(SpinState state) {
   ASSERT(loop.count < MAX_STEPS);
+  if (loop.states == NULL) {
+    loop.states = allocate(MAX_STEPS * sizeof *loop.states);
+    loop.overlaps = allocate(MAX_STEPS * sizeof *loop.overlaps);
+  }
   unsigned overlap = loop.count == 0 ? 0 : loop.overlaps[loop.count - 1];
   while (overlap > 0 && loop.states[overlap].registers != state.registers) overlap = loop.overlaps[overlap - 1];
   if (loop.count > 0 && loop.states[overlap].registers == state.registers) overlap++;
@@ -60,17 +68,24 @@ static unsigned add_step(SpinState state) {
   return loop.count - overlap;
 }
 
-// A counter that is never loaded into a register still shows in the flags.
-static bool do_flags_repeat(unsigned period) {
+// A counter that is never loaded into a register still shows in the flags. Returns whether one could end the loop.
+static bool examine_counters(unsigned period) {
+  loop.has_counter = false;
   for (unsigned i = period; i < loop.count; i++) {
-    if (loop.states[i].rank != loop.states[i - period].rank) return false;
+    if (loop.states[i].with_flags == loop.states[i - period].with_flags) continue;
+    if (loop.states[i].tests_flags) return true;
+    loop.has_counter = true;
   }
-  return true;
+  return false;
+}
+
+static uint64_t rank_of(const SpinState *state) {
+  return loop.has_counter ? state->registers : state->with_flags;
 }
 
 static bool is_unique(const SpinState *state, unsigned period) {
   for (const SpinState *other = loop.states; other < loop.states + period; other++) {
-    if (other != state && other->rank == state->rank) return false;
+    if (other != state && rank_of(other) == rank_of(state)) return false;
   }
   return true;
 }
@@ -78,21 +93,21 @@ static bool is_unique(const SpinState *state, unsigned period) {
 static const SpinState *choose_stop(unsigned period) {
   const SpinState *lowest = NULL;
   for (const SpinState *state = loop.states; state < loop.states + period; state++) {
-    if ((lowest == NULL || state->rank < lowest->rank) && is_unique(state, period)) lowest = state;
+    if ((lowest == NULL || rank_of(state) < rank_of(lowest)) && is_unique(state, period)) lowest = state;
   }
   return lowest;
 }
 
 SpinStep follow_spin(SpinState state) {
   if (loop.stop != NULL) {
-    if (state.rank == loop.stop->rank) return SPIN_PREEMPT;
+    if (rank_of(&state) == rank_of(loop.stop)) return SPIN_PREEMPT;
     return loop.count-- > 0 ? SPIN_STEP_AGAIN : SPIN_NOT_FOUND;
   }
   unsigned period = add_step(state);
   unsigned limit = MIN(MAX(silent_ticks * LOOP_LENGTH_PER_TICK, longest_loop), MAX_LOOP_LENGTH);
   if (period > limit) return SPIN_NOT_FOUND;
   if (loop.count < MAX(ROUNDS * period, MIN_STEPS)) return SPIN_STEP_AGAIN;
-  if (do_flags_repeat(period)) loop.stop = choose_stop(period);
+  if (!examine_counters(period)) loop.stop = choose_stop(period);
   if (loop.stop == NULL) return SPIN_NOT_FOUND;
   longest_loop = MAX(longest_loop, period);
   return SPIN_STEP_AGAIN;

@@ -34,11 +34,22 @@ static uint64_t hash_words(uint64_t hash, const void *words, size_t size) {
   return hash;
 }
 
+// Jcc, CMOVcc or SETcc.
+static bool is_conditional(const uint8_t *code) {
+  static const uint8_t operand_size = 0x66, branch_hint = 0x3e, rex = 0x40, short_jump = 0x70, escape = 0x0f;
+  static const uint8_t move = 0x40, near_jump = 0x80, set = 0x90;
+  while (*code == operand_size || *code == branch_hint || (*code & 0xf0) == rex) code++;
+  if (*code != escape) return (*code & 0xf0) == short_jump;
+  uint8_t group = code[1] & 0xf0;
+  return group == move || group == near_jump || group == set;
+}
+
 static void on_step(Registers *registers, const uint8_t *vectors) {
   uint64_t of_vectors = hash_words(0, vectors + FIRST_VECTOR, VECTORS_END - FIRST_VECTOR);
   SpinState state = {
       .registers = hash_words(of_vectors, registers, offsetof(Registers, flags)),
-      .rank = hash_words(registers->flags & PROGRAM_FLAGS, registers, offsetof(Registers, flags)),
+      .tests_flags = is_conditional((uint8_t *)registers->rip),
+      .with_flags = hash_words(registers->flags & PROGRAM_FLAGS, registers, offsetof(Registers, flags)),
   };
   SpinStep step = follow_spin(state);
   if (step == SPIN_STEP_AGAIN) registers->flags |= TRAP_FLAG;

@@ -55,6 +55,13 @@ CASE(entropy) {
   pthread_join(printer, NULL);
 }
 
+CASE(spin_with_statistics) {
+  static unsigned rounds;
+  pthread_t releaser;
+  pthread_create(&releaser, NULL, release_later, NULL);
+  while (!is_released) __atomic_fetch_add(&rounds, 1, __ATOMIC_RELAXED);
+}
+
 CASE(spin) {
   while (!is_released) continue;
 }
