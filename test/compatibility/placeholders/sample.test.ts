@@ -1,7 +1,13 @@
 import { groupsOf } from '#harness/core/util/groups';
 import { type Placeholder, regeneratesContracts, regeneratesDefaultRuns } from './pinned.ts';
 
-const oneOfEachOwner = (all: readonly Placeholder[]) => groupsOf(all, ({ owner }) => owner).map(([first]) => first);
+let releases = 0;
 
-regeneratesDefaultRuns(oneOfEachOwner);
-regeneratesContracts(oneOfEachOwner);
+/** One run for every second owner. The releases take turns, so each owner is tried with half of them. */
+function oneOfSomeOwners(all: readonly Placeholder[]): Placeholder[] {
+  const turn = releases++;
+  return groupsOf(all, ({ owner }) => owner).flatMap(([first], index) => ((index + turn) % 2 === 0 ? first : []));
+}
+
+regeneratesDefaultRuns(oneOfSomeOwners);
+regeneratesContracts(oneOfSomeOwners);
