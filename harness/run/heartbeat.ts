@@ -8,19 +8,19 @@ import type { History } from '../core/model/types.ts';
 
 // Captured before the simulator can replace them.
 const { setInterval: realInterval, clearInterval: clearRealInterval } = timers;
+const realMs = performance.now.bind(performance);
 
 export const heartbeatMs = 1000;
 
 /** Returns the function that ends it. */
 export function startHeartbeat(recorder: Recorder, listener: (text: string) => void): () => void {
-  let beats = 0;
+  const startedAt = realMs();
   const timer = realInterval(() => {
-    beats++;
     const { operations } = recorder.soFar();
     const last = operations.at(-1);
     listener(
       last === undefined
-        ? `starting, for ${formatDuration(beats * heartbeatMs * 1e6)} so far`
+        ? `starting, for ${formatDuration(Math.round((realMs() - startedAt) / 1000) * 1e9)} so far`
         : `${counted(operations.length, 'operation')}, ${formatDuration(last.calledAt)} into the run${ofTrial(recorder.soFar())}`,
     );
   }, heartbeatMs).unref();
