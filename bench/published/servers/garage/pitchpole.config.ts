@@ -1,0 +1,60 @@
+// Three nodes of Garage, with objects as registers.
+import { type ContractCall, defineService, quorum } from 'pitchpole';
+import { ask, only, s3Request, started, textOf } from '../kit.ts';
+
+const key = { id: `GK${'0'.repeat(24)}`, secret: '0'.repeat(64) };
+const s3Port = 3900;
+
+const admin = <Answer>(address: string | undefined, name: string, body?: object): Promise<Answer> =>
+  ask(`${address}/v2/${name}`, body === undefined ? 'GET' : 'POST', body, { authorization: 'Bearer test' });
+
+interface Status {
+  readonly layoutVersion: number;
+  readonly nodes: readonly { readonly id: string; readonly addr: string; readonly hostname: string }[];
+}
+
+async function assemble(addresses: Readonly<Record<string, string>>): Promise<string | undefined> {
+  const { n1 } = addresses;
+  const statuses = await Promise.all(Object.values(addresses).map((at) => admin<Status>(at, 'GetClusterStatus')));
+  const nodes = [...new Map(statuses.flatMap((status) => status.nodes.map((node) => [node.id, node]))).values()];
+  if (statuses[0]?.layoutVersion === 0) {
+    await admin(
+      n1,
+      'ConnectClusterNodes',
+      nodes.map(({ id, addr }) => `${id}@${addr}`),
+    );
+    const roles = nodes.map(({ id }) => ({ id, zone: id, capacity: 1e9, tags: [] }));
+    await admin(n1, 'UpdateClusterLayout', { roles });
+    await admin(n1, 'ApplyClusterLayout', { version: 1 });
+  }
+  if (statuses.some(({ layoutVersion }) => layoutVersion === 0)) return undefined;
+  await admin(n1, 'ImportKey', { accessKeyId: key.id, secretAccessKey: key.secret });
+  await admin(n1, 'CreateBucket', { globalAlias: 'test' });
+  const { id: bucketId } = await admin<{ id: string }>(n1, 'GetBucketInfo?globalAlias=test');
+  const grant = { bucketId, accessKeyId: key.id, permissions: { read: true, write: true } };
+  const { keys } = await admin<{ keys?: object[] }>(n1, 'AllowBucketKey', grant);
+  return keys?.length === 1 ? 'the bucket can be used' : undefined;
+}
+
+const request = ({ node, address, key: name }: ContractCall<unknown>, method: string, body = '') =>
+  s3Request(key, method, address(node, s3Port), `/test/${name}`, '', body);
+
+export default only(
+  defineService({
+    name: 'service',
+    nodes: 3,
+    container: started(import.meta.url, 3903, s3Port),
+    assemble,
+    implements: quorum({
+      replicas: 3,
+      readQuorum: 2,
+      writeQuorum: 2,
+      consistency: 'read-after-write',
+      survives: 'power-loss',
+      client: {
+        write: (call) => textOf(request(call, 'PUT', String(call.input))),
+        read: async (call) => JSON.parse((await textOf(request(call, 'GET'), 404)) ?? 'null'),
+      },
+    }),
+  }),
+);

@@ -1,0 +1,47 @@
+/** The part of kafkajs that the config uses. */
+import { driver } from '../kit.ts';
+
+interface Connection {
+  connect(): Promise<void>;
+  disconnect(): Promise<void>;
+}
+
+export interface Producer extends Connection {
+  send(records: object): Promise<[{ readonly baseOffset: string }]>;
+}
+
+interface Partition {
+  readonly messages: readonly { readonly offset: string; readonly value: Buffer }[];
+}
+
+/** The consumer cannot fetch one page from an offset, but the object below it can. */
+export interface Cluster extends Connection {
+  addTargetTopic(topic: string): Promise<void>;
+  findTopicPartitionMetadata(topic: string): [{ readonly leader: number }];
+  findBroker(broker: {
+    nodeId: number;
+  }): Promise<{ fetch(request: object): Promise<{ responses: [{ partitions: [Partition] }] }> }>;
+}
+
+interface Kafka {
+  admin(): Connection & { createTopics(request: object): Promise<boolean> };
+  producer(settings: object): Producer;
+  readonly [internal: symbol]: (settings: object) => Cluster;
+}
+
+const kafkajs = driver<{ Kafka: new (settings: object) => Kafka; Partitioners: { DefaultPartitioner: object } }>(
+  'kafkajs',
+);
+
+export const kafkaAt = (address: string): Kafka =>
+  new kafkajs.Kafka({ brokers: [address], logLevel: 0, retry: { retries: 0 } });
+
+export const producerOf = (kafka: Kafka): Producer =>
+  kafka.producer({ createPartitioner: kafkajs.Partitioners.DefaultPartitioner });
+
+export function clusterOf(kafka: Kafka): Cluster {
+  const name = Object.getOwnPropertySymbols(kafka).find(({ description }) => description?.includes('createCluster'));
+  const cluster = name && kafka[name]?.({ metadataMaxAge: 1000, isolationLevel: 0 });
+  if (cluster === undefined) throw new Error('This release of kafkajs has no `createCluster`.');
+  return cluster;
+}

@@ -1,0 +1,119 @@
+/** The measurements of `bench/servers.ts`. */
+import { spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { TestResult } from '#harness/core/model/finding';
+import { latestRun, readSuite } from '#harness/histories/store';
+import { connectEngine } from '#harness/worlds/docker/engine/engine';
+import { marks } from './marks.ts';
+import type { Prepared } from './prepare.ts';
+
+type Options = Readonly<Record<'time' | 'seed' | 'workers' | 'world', string>>;
+
+interface Measured {
+  readonly text: string;
+  readonly isRight: boolean;
+}
+
+const pattern = 'service/generated';
+
+function resultIn(folder: string): TestResult | undefined {
+  const run = latestRun(folder);
+  return run === undefined ? undefined : readSuite(join(folder, run)).findings[0]?.tests[0];
+}
+
+export async function search(
+  { pitchpole, fails }: Prepared,
+  { time, seed, workers, world }: Options,
+): Promise<Measured> {
+  const lanes = world === 'sim' ? ['--workers', workers] : [];
+  const { code, folder } = await pitchpole([
+    'run',
+    pattern,
+    '-w',
+    world,
+    '--search',
+    time,
+    '--keep-going',
+    '--seed',
+    seed,
+    ...lanes,
+  ]);
+  const { outcome = `exit code ${code}`, search: totals } = resultIn(folder) ?? {};
+  if (totals === undefined) return { text: `${outcome}. See ${folder}.`, isRight: false };
+  const { trials, inconclusive, milliseconds, coverage, failures, caveats = [] } = totals;
+  const rounds = Object.values(coverage.counts.rounds ?? {}).reduce((sum, count) => sum + count, 0);
+  const perMinute = (count: number): string => ((count * 60_000) / milliseconds).toFixed(1);
+  const facts = [
+    `${outcome}: ${trials} trials (${inconclusive} without a verdict) and ${rounds} rounds`,
+    `per minute ${perMinute(rounds)} rounds and ${perMinute(totals.successes)} operations`,
+    ...failures.map(({ anomaly, trials: count }) => `${count} with ${anomaly}`),
+    ...caveats,
+  ];
+  const isRight = (code === 0 || code === 1) && failures.every(({ anomaly }) => fails?.test(anomaly));
+  return { text: `${facts.join('; ')}. See ${folder}.`, isRight };
+}
+
+const repeatedSeeds = 5;
+
+export async function repeat({ pitchpole }: Prepared, options: Options): Promise<Measured> {
+  const differing: number[] = [];
+  for (let seed = Number(options.seed); seed < Number(options.seed) + repeatedSeeds; seed++) {
+    const words = [pattern, '-w', 'sim', '--seed', String(seed), '--duration', '10s'];
+    // This executes the seed twice in one process, and has no hash to show if the two differ.
+    const { shown } = resultIn((await pitchpole(['run', ...words, '--seeds', '1'])).folder) ?? {};
+    const { out } = await besideBusyProcesses(() => pitchpole(['replay', ...words, '--json']));
+    const isSame = shown?.hash !== undefined && shown.unrepeatable === undefined && out.includes(`"${shown.hash}"`);
+    if (!isSame) differing.push(seed);
+  }
+  const text = `${repeatedSeeds - differing.length} of ${repeatedSeeds} seeds repeat`;
+  return {
+    text: differing.length === 0 ? text : `${text}, but not ${differing.join(', ')}`,
+    isRight: differing.length === 0,
+  };
+}
+
+async function besideBusyProcesses<T>(work: () => Promise<T>): Promise<T> {
+  // Each ends by itself when its input is closed, also after `kill -9`.
+  const loop = "process.stdin.on('end', process.exit).resume(); (function spin() { setImmediate(spin); })();";
+  const busy = [1, 2].map(() => spawn(process.execPath, ['-e', loop], { stdio: ['pipe', 'ignore', 'ignore'] }));
+  return work().finally(() => {
+    for (const child of busy) child.kill();
+  });
+}
+
+export async function compareStarts(server: Prepared, { seed }: Options): Promise<Measured> {
+  // The first start unpacks the image, and compiles the kernel.
+  await startSeconds(server, 'sim', seed);
+  const simulated = await startSeconds(server, 'sim', seed);
+  const real = await startSeconds(server, 'docker', seed);
+  const text = `${simulated.toFixed(1)} s of CPU time in the simulator, ${(simulated / real).toFixed(2)} times that of its containers`;
+  return { text, isRight: Number.isFinite(simulated / real) };
+}
+
+/** In the simulator, that is all work since the config was loaded. On containers, it is only their own. */
+async function startSeconds({ pitchpole }: Prepared, world: string, seed: string): Promise<number> {
+  let [before, seconds] = [Number.NaN, Number.NaN];
+  await pitchpole(['replay', pattern, '-w', world, '--seed', seed], async (line, stop) => {
+    if (line === marks.loaded) before = machineSeconds();
+    if (line !== marks.started) return;
+    seconds = world === 'sim' ? machineSeconds() - before : await containerSeconds();
+    stop();
+  });
+  return seconds;
+}
+
+function machineSeconds(): number {
+  const [, user = 0, nice = 0, system = 0] = readFileSync('/proc/stat', 'utf8').split(/\s+/).map(Number);
+  return (user + nice + system) / 100;
+}
+
+async function containerSeconds(): Promise<number> {
+  const docker = connectEngine();
+  const running = await docker.listContainers();
+  const servers = running.filter(({ Mounts }) => Mounts.some(({ Destination }) => Destination === '/etc/server'));
+  const stats = await Promise.all(
+    servers.map(({ Id }) => docker.getContainer(Id).stats({ stream: false, 'one-shot': true })),
+  );
+  return stats.reduce((sum, { cpu_stats }) => sum + cpu_stats.cpu_usage.total_usage / 1e9, 0);
+}

@@ -1,0 +1,24 @@
+/** The client of a primary with replicas that speak the protocol of Redis. */
+import { Redis } from 'ioredis';
+import type { ContractCall } from 'pitchpole';
+
+export type Call<Input = null> = ContractCall<Input, Redis>;
+
+export async function connect(address: string): Promise<Redis> {
+  const redis = new Redis(`redis://${address}`, { retryStrategy: () => null, lazyConnect: true }).on('error', () => {});
+  await redis.connect();
+  return redis;
+}
+
+export async function command(address: string, name: string, ...words: (string | number)[]): Promise<string> {
+  const redis = await connect(address);
+  return String(await redis.call(name, ...words).finally(() => redis.disconnect()));
+}
+
+export const client = {
+  open: ({ node, address }: ContractCall) => connect(address(node)),
+  close: ({ session }: Call) => session.disconnect(),
+  read: async ({ session, key }: Call) => JSON.parse(String(await session.get(key))),
+  write: ({ session, key, input }: Call<number>) => session.set(key, input),
+  isPrimary: async ({ session }: Call) => (await session.role())[0] === 'master',
+};

@@ -1,0 +1,1 @@
+exec tarantool /etc/server/init.lua
