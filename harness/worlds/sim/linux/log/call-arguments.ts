@@ -1,12 +1,15 @@
-/** Shows the arguments of a system call for the log. It reads the program's memory, and changes nothing. */
+/**
+ * Shows the arguments of a system call for the log. It reads the program's memory, and changes nothing. A secret can be masked only
+ * if it is whole and unescaped. So data is never shown, and a text is shown as it is or not at all.
+ */
 import { constants } from 'node:os';
 import { At, Errno, hex, longAt } from '../abi.ts';
 import type { Link } from '../link/link.ts';
 
 /**
  * A letter for each argument: `d` an int, `l` a long, `x` hexadecimal, `o` octal, `f` a folder's descriptor, `k` a signal, `s` a
- * string, `v` a list of strings, `t` a timespec, `a` a socket address, `i` bytes with their size after them, and `r` a buffer
- * that receives as many bytes as the result says.
+ * string, `v` a list of strings, and `t` a timespec. These have their size after them: `a` a socket address, `i` a socket option,
+ * and `r` a buffer that receives a path.
  */
 const callsBySignature: Readonly<Record<string, string>> = {
   '': 'getpid getppid gettid getuid geteuid getgid getegid getpgrp setsid sched_yield pause fork vfork sync rt_sigreturn',
@@ -23,17 +26,14 @@ const callsBySignature: Readonly<Record<string, string>> = {
   dxdd: 'epoll_wait epoll_pwait',
   dxdl: 'preadv pwritev preadv2 pwritev2',
   dxxx: 'accept4',
-  dxll: 'fallocate',
   dl: 'ftruncate',
   dld: 'lseek',
   do: 'fchmod',
   da: 'connect bind',
-  drl: 'read',
-  drll: 'pread64',
-  drlx: 'recvfrom',
-  dil: 'write',
-  dill: 'pwrite64',
-  dilxa: 'sendto',
+  dxl: 'read write',
+  dxll: 'pread64 pwrite64 fallocate',
+  dxlx: 'recvfrom',
+  dxlxa: 'sendto',
   dk: 'kill tkill',
   ddk: 'tgkill',
   kxx: 'rt_sigaction',
@@ -72,7 +72,6 @@ const signatures = new Map(
   Object.entries(callsBySignature).flatMap(([signature, names]) => names.split(' ').map((name) => [name, signature])),
 );
 
-const maxBytes = 48;
 const maxText = 4096;
 const maxWords = 32;
 const Family = { unix: 1, ipv4: 2, ipv6: 10 };
@@ -85,10 +84,12 @@ export const describeArguments = (link: Link, name: string, args: readonly numbe
     .map((kind, index) => describe(link, kind, args[index] ?? 0, args[index + 1] ?? 0))
     .join(', ');
 
-/** The bytes that a call has received, if any. */
+/** The path that a call has received, if any. */
 export function describeOutput(link: Link, name: string, args: readonly number[], result: number): string | undefined {
-  const address = args[signatures.get(name)?.indexOf('r') ?? -1];
-  return address === undefined || result <= 0 ? undefined : describe(link, 'i', address, result);
+  const position = signatures.get(name)?.indexOf('r') ?? -1;
+  const [address = 0, size = 0] = args.slice(position);
+  if (position < 0 || result <= 0 || result >= size) return undefined;
+  return quoted(`${link.perform('peek', [address, result]).bytes}`);
 }
 
 function describe(link: Link, kind: string, value: number, next: number): string {
@@ -114,9 +115,9 @@ function describeTarget(link: Link, kind: string, address: number, next: number)
   try {
     switch (kind) {
       case 's':
-        return JSON.stringify(textAt(link, address));
+        return quoted(textAt(link, address));
       case 'v':
-        return JSON.stringify(wordsAt(link, address));
+        return `[${wordsAt(link, address).join(', ')}]`;
       case 't': {
         const time = peek(16);
         return `${longAt(time, 0)}.${`${longAt(time, 8)}`.padStart(9, '0')}s`;
@@ -124,7 +125,7 @@ function describeTarget(link: Link, kind: string, address: number, next: number)
       case 'a':
         return describeAddress(peek(Math.min(next >>> 0, 128)));
       case 'i':
-        return `${quoted(peek(Math.min(next >>> 0, maxBytes)))}${next > maxBytes ? '...' : ''}`;
+        return (next | 0) === 4 ? `[${peek(4).readInt32LE()}]` : undefined;
       default:
         return undefined;
     }
@@ -141,7 +142,7 @@ function wordsAt(link: Link, list: number): string[] {
   while (words.length < maxWords) {
     const address = longAt(link.perform('peek', [list + 8 * words.length, 8]).bytes, 0);
     if (address === 0) return words;
-    words.push(textAt(link, address));
+    words.push(quoted(textAt(link, address)));
   }
   return [...words, '...'];
 }
@@ -149,16 +150,11 @@ function wordsAt(link: Link, list: number): string[] {
 function describeAddress(bytes: Buffer): string | undefined {
   if (bytes.length < 2) return undefined;
   const family = bytes.readUInt16LE(0);
-  if (family === Family.unix) return JSON.stringify(`${bytes.subarray(2)}`.replace(/^\0/, '@').split('\0')[0]);
+  if (family === Family.unix) return quoted(`${bytes.subarray(2)}`.replace(/^\0/, '@').replace(/\0.*/s, ''));
   if (bytes.length < 8) return undefined;
   const port = bytes.readUInt16BE(2);
   if (family === Family.ipv4) return `${bytes.subarray(4, 8).join('.')}:${port}`;
   return family === Family.ipv6 ? `[${bytes.toString('hex', 8, 24)}]:${port}` : `family ${family}`;
 }
 
-const quoted = (bytes: Buffer): string =>
-  `"${bytes
-    .toString('latin1')
-    .replace(/[^ -~]|["\\]/g, (byte) =>
-      byte === '\n' ? '\\n' : `\\x${Buffer.from(byte, 'latin1').toString('hex')}`,
-    )}"`;
+const quoted = (text: string): string => (/\p{Cc}/u.test(text) ? `<${Buffer.byteLength(text)} bytes>` : `"${text}"`);

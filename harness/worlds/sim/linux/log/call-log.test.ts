@@ -10,12 +10,14 @@ describe.skipIf(lacksLinux('the log of system calls'))('the log of system calls'
     expect(logged.hash()).toBe((await runCase([name])).hash());
   });
 
-  test('has paths, data, errors, signals and exits', async () => {
+  test('has paths, errors, signals and exits, but no data', async () => {
     const lines: string[] = [];
     await runCase(['processes'], { logCall: (line) => lines.push(line) });
     const log = lines.join('\n');
-    expect(log).toMatch(/^\d\d:\d\d:\d\d\.\d{6} \[7 7\] execve\("nothing", \["name","two words"\]\) = -1 ENOENT/m);
-    expect(log).toMatch(/\[7 7\] read\(\d, 0x\w+, 100\) = 6 "cases\\n"/);
+    expect(log).toMatch(/^\d\d:\d\d:\d\d\.\d{6} \[7 7\] execve\("nothing", \["name", "two words"\]\) = -1 ENOENT/m);
+    expect(log).toMatch(/\[7 7\] read\(\d, 0x\w+, 100\) = 6( <.*)?$/m);
+    expect(log).toMatch(/readlink\("\/proc\/self\/exe", 0x\w+\) = 10 "\/app\/cases"/);
+    expect(log).not.toContain('no program');
     expect(log).toMatch(/\[9 9\] --- SIGTERM ---\n.*\[9 9\] \+\+\+ killed by SIGTERM \+\+\+/);
   });
 
