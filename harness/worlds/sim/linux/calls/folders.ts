@@ -1,5 +1,6 @@
 /** Lists folders, and changes the working folder. */
 import { dirname } from 'node:path';
+import { isWithin } from '../../node/fs/paths.ts';
 import { Errno, isFolder, roundUp, struct, typeOf } from '../abi.ts';
 import type { Inode } from '../files/inode.ts';
 import { existing, inodeAt, namesIn } from '../files/lookup.ts';
@@ -43,6 +44,8 @@ export const folderCalls: Handlers = {
 function listingOf(call: Call, folder: Inode, path: string): readonly string[] {
   const { machine, files } = call.system;
   const drawn = ['.', '..', ...machine.random.shuffle(namesIn(call, path))];
+  // Processes, threads and descriptors come in the order of their numbers.
+  if (isWithin(path, '/proc')) return drawn.sort((one, other) => (Number(one) + 1 || 0) - (Number(other) + 1 || 0));
   const names = new Set(drawn);
   const previous = files.listings.get(folder);
   if (previous?.length === names.size && previous.every((name) => names.has(name))) return previous;

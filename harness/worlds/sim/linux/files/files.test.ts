@@ -56,7 +56,7 @@ describe.skipIf(lacksLinux('the files of Linux programs'))('a Linux program', { 
   });
 
   test('has no gap for a file that the user has accepted', async () => {
-    const bed = await runCase(['read_files', '/proc/thread-self/auxv'], { ignoredGaps: ['/proc/self/auxv'] });
+    const bed = await runCase(['read_files', '/proc/thread-self/pagemap'], { ignoredGaps: ['/proc/self/pagemap'] });
     expect([bed.gaps.size, bed.substitutions.size]).toEqual([0, 1]);
   });
 });

@@ -15,7 +15,7 @@ import { passCrashPoint } from '../../node/fs/stopped-call.ts';
 import { diskDefaults } from '../../options.ts';
 import type { FileCall, Machine } from '../../programs/machine.ts';
 import { createScheduler } from '../../scheduler.ts';
-import { Errno, FileType, isFolder, typeOf } from '../abi.ts';
+import { Errno, FileType, isFolder, isPipe, typeOf } from '../abi.ts';
 import { type Entry, readEntry } from '../image/layer.ts';
 import { Mounted } from '../image/mounted.ts';
 import { systemMounts } from '../image/system-files.ts';
@@ -236,7 +236,7 @@ export class Tree {
     const parents = new Set(paths.map((path) => dirname(path)));
     for (const path of paths) {
       const inode = this.stored.get(this.otherDisk.find(path) as FileContent);
-      if (inode?.content === undefined || !inode.isChanged || typeOf(inode) === FileType.socket) continue;
+      if (inode?.content === undefined || !inode.isChanged || typeOf(inode) === FileType.socket || isPipe(inode)) continue;
       // A listing proves no use of a log, because log rotation lists those too.
       // Nor does it for a folder with files, which are tracked themselves.
       this.machine.spared.spare(inode.content, path, !inode.isAppendedTo && !parents.has(path));

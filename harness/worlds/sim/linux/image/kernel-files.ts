@@ -164,9 +164,10 @@ export function sysLayer(address: string, cpus: number): Layer {
       address: '00:00:00:00:00:00',
     }),
     ...filesIn('/class/net/eth0', { ifindex: 2, type: 1, mtu: 1500, operstate: 'up', address: mac, speed: 10_000 }),
+    // With `tsc`, some libraries would read the time stamp counter, which is slower to simulate than a system call.
     ...filesIn('/devices/system/clocksource/clocksource0', {
-      current_clocksource: 'tsc',
-      available_clocksource: 'tsc',
+      current_clocksource: 'kvm-clock',
+      available_clocksource: 'kvm-clock',
     }),
     ...filesIn('/devices/system/cpu', {
       online: all,
@@ -194,6 +195,7 @@ function cpuFiles(cpu: number, cpus: number): Record<string, Entry> {
       level,
       size: `${kilobytes}K`,
       coherency_line_size: cacheLine,
+      physical_line_partition: 1,
       ways_of_associativity: ways,
       number_of_sets: (kilobytes * 1024) / ways / cacheLine,
       shared_cpu_list: sharers.list,

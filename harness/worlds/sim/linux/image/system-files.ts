@@ -23,6 +23,7 @@ const devices = layerOf({
   '/random': device('random'),
   '/urandom': device('random'),
   '/tty': device('terminal'),
+  '/pts': folderEntry,
   '/fd': linkEntry('/proc/self/fd'),
   '/stdin': linkEntry('/proc/self/fd/0'),
   '/stdout': linkEntry('/proc/self/fd/1'),

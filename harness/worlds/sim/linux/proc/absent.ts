@@ -5,7 +5,7 @@
 
 /** By folder. Names that the simulator has need not be left out. */
 const inContainer: Readonly<Record<string, string>> = {
-  '/dev': 'mqueue ptmx pts',
+  '/dev': 'mqueue ptmx',
   '/proc': `acpi buddyinfo bus cgroups config.gz consoles crypto dma driver execdomains fs interrupts iomem ioports irq
     kallsyms kcore key-users keys kmsg kpage* locks misc modules mtrr pagetypeinfo pressure schedstat slabinfo softirqs sysvipc
     timer_list tty vmallocinfo zoneinfo`,
@@ -37,7 +37,7 @@ const inContainer: Readonly<Record<string, string>> = {
   '/sys/devices/system/cpu': 'cpufreq cpuidle hotplug modalias nohz_full power smt uevent vulnerabilities',
   '/sys/devices/system/cpu/*': 'cpu_capacity cpufreq cpuidle hotplug microcode node0 online power subsystem uevent',
   '/sys/devices/system/cpu/*/topology': 'cluster_* core_* die_* package_*',
-  '/sys/devices/system/cpu/*/cache/*': 'physical_line_partition uevent',
+  '/sys/devices/system/cpu/*/cache/*': 'uevent',
   '/sys/fs': 'bpf btrfs cgroup ext4 fuse pstore selinux xfs',
   '/sys/kernel': 'btf debug mm security slab tracing',
 };
@@ -49,7 +49,8 @@ const optional: Readonly<Record<string, string>> = {
   'Only kernels that are built with huge pages or NUMA have these.': `/sys/kernel/mm /sys/devices/system/node
     /sys/devices/system/cpu/*/node0 /proc/self/numa_maps /proc/sys/kernel/numa_* /proc/sys/vm/nr_*hugepages* /proc/sys/vm/numa_*`,
   'These depend on the hardware, and many virtual machines lack them.': `/proc/acpi /sys/firmware /sys/hypervisor /sys/class/dmi
-    /sys/devices/virtual/dmi /sys/class/hwmon /sys/class/power* /sys/class/thermal /sys/bus/pci /sys/devices/system/memory
+    /sys/devices/virtual/dmi /sys/class/hwmon /sys/class/power* /sys/class/thermal /sys/bus/pci /proc/bus/pci
+    /sys/devices/system/memory /sys/devices/system/cpu/vulnerabilities
     /sys/devices/system/cpu/cpufreq /sys/devices/system/cpu/*/cpufreq /sys/devices/system/cpu/*/cpuidle
     /sys/devices/system/cpu/*/cpu_capacity /sys/devices/system/cpu/*/microcode /sys/devices/system/cpu/*/online`,
   'These depend on the security modules of the host.': `/proc/self/attr /proc/self/loginuid /proc/self/sessionid /sys/fs/selinux

@@ -26,20 +26,20 @@ const memoryCounters = 'Rss Pss Shared_Clean Shared_Dirty Private_Clean Private_
 const ioCounters = 'rchar wchar syscr syscw read_bytes write_bytes cancelled_write_bytes';
 const allIds = `${'0'.padStart(10)} ${'0'.padStart(10)} 4294967295`;
 
-export function processFolder(system: System, process: Process, thread = process.id): ProcNode {
+/** Without a thread, it is the folder of the whole process. */
+export function processFolder(system: System, process: Process, thread?: number): ProcNode {
   const { uid, gid } = process;
+  const threads = (): Children =>
+    Object.fromEntries(
+      familyOf(system, process).threads.map(({ id }) => [id, () => processFolder(system, process, id)]),
+    );
   const files = (): Children => ({
-    ...identityFiles(system, process, thread),
+    ...identityFiles(system, process, thread ?? process.id),
     ...memoryFiles(system, process),
     ...mountFiles(system),
     ...descriptorFolders(system, process),
     net: () => folder(() => networkFiles(system)),
-    task: () =>
-      folder(() =>
-        Object.fromEntries(
-          familyOf(system, process).threads.map(({ id }) => [id, () => processFolder(system, process, id)]),
-        ),
-      ),
+    ...(thread === undefined && { task: () => folder(threads) }),
   });
   return { ...folder(files), uid, gid };
 }

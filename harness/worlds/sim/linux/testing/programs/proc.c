@@ -64,6 +64,8 @@ CASE(proc_files) {
   char path[99];
   sprintf(path, "/proc/%d/task", child);
   SHOW(scandir(path, &entries, NULL, NULL));
+  SHOW(atoi(entries[2]->d_name) == child);
+  SHOW(access("/proc/thread-self/task", F_OK));
   sprintf(path, "/proc/%d/fd/4", child);
   SHOW(write(open(path, O_WRONLY), "through", 7));
   show_read(ends[0], 9);
