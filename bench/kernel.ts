@@ -1,8 +1,8 @@
 /**
- * The simulator's kernel against tests that others wrote: those of Go's standard library and of CPython. Each runs in a container
- * without a network and in the simulator, on the same files. The goal is that 90% of those that pass on Linux pass in the
- * simulator. A skipped test counts as failed. Each failed one must note a gap, or be listed with its reason in
- * `bench/kernel/known`. It needs go and Docker. The results on Linux are cached.
+ * The simulator's kernel against tests that others wrote: those of Go's standard library and of CPython. Each runs in a
+ * container without a network and in the simulator, on the same files. The goal is that 90% of those that pass on Linux
+ * pass in the simulator. A skipped test counts as failed. Each failed one must note a gap, or be listed with its reason
+ * in `bench/kernel/known`. It needs go and Docker. The results on Linux are cached.
  *
  *   npm run bench -- kernel [SUITE...] [--test REGEXP] [--seed N] [--output] [--linux]
  *

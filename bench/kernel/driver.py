@@ -50,6 +50,10 @@ def run_python_test(name):
     return SKIPPED if is_skipped else 0
 
 
+def list_go_tests():
+    return subprocess.check_output([go_program, '-test.list', '^Test'], text=True).split()
+
+
 def run_go_test(name):
     os.chdir(f'/tests/src/{suite}')
     for ignored_by_python in signal.SIGPIPE, signal.SIGXFSZ:
@@ -69,7 +73,7 @@ def outcome_of(child):
 os.dup2(1, 2)
 python_tests = load_python_tests() if is_python else {}
 if not chosen:
-    for name in python_tests if is_python else subprocess.check_output([go_program, '-test.list', '^Test'], text=True).split():
+    for name in python_tests if is_python else list_go_tests():
         mark('test', name)
 for name in chosen:
     mark('start', name)

@@ -1,4 +1,7 @@
-/** The files on which the outside tests run in both places. They come from Debian and the Go toolchain, and stay in the cache. */
+/**
+ * The files on which the outside tests run in both places. They come from Debian and the Go toolchain, and stay in the
+ * cache.
+ */
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';

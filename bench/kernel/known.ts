@@ -1,6 +1,6 @@
 /**
- * Reads `known/SUITE.txt`, which lists the tests that fail in the simulator without a noted gap. A line that is not indented is a
- * reason. The indented lines after it name tests, and `*` stands for any text.
+ * Reads `known/SUITE.txt`, which lists the tests that fail in the simulator without a noted gap. A line that is not
+ * indented is a reason. The indented lines after it name tests, and `*` stands for any text.
  */
 import { existsSync, readFileSync } from 'node:fs';
 

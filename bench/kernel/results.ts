@@ -1,4 +1,7 @@
-/** Turns the output of `driver.py` into results. After a crash, a halt or a hang, a new driver goes on with the next test. */
+/**
+ * Turns the output of `driver.py` into results. After a crash, a halt or a hang, a new driver goes on with the next
+ * test.
+ */
 
 export interface Result {
   readonly test: string;

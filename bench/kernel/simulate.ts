@@ -1,6 +1,6 @@
 /**
- * `simulate.ts IMAGE FOLDER SEED SUITE TEST...` runs `driver.py` in the simulator, and adds a mark for each gap. It is a process of
- * its own, so that a hang in the kernel can be ended.
+ * `simulate.ts IMAGE FOLDER SEED SUITE TEST...` runs `driver.py` in the simulator, and adds a mark for each gap. It is
+ * a process of its own, so that a hang in the kernel can be ended.
  */
 import { writeSync } from 'node:fs';
 import { errorMessage } from '../../harness/core/util/errors.ts';

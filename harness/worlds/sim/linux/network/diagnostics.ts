@@ -1,6 +1,6 @@
 /**
- * Lists sockets as sock_diag(7) describes, for `ss`. A request's filter is not applied, because `ss` applies it again. The optional
- * attributes, such as timers and the use of memory, are left out, and so are netlink's own sockets.
+ * Lists sockets as sock_diag(7) describes, for `ss`. A request's filter is not applied, because `ss` applies it again.
+ * The optional attributes, such as timers and the use of memory, are left out, and so are netlink's own sockets.
  */
 import { ints, Missing, struct } from '../abi.ts';
 import { Family, type ListedSocket, type SocketEnd, SocketType } from './listing.ts';

@@ -1,4 +1,7 @@
-/** The lists of sockets in `/proc/net`. They show no timers and no unsent bytes, and the container's user as each socket's owner. */
+/**
+ * The lists of sockets in `/proc/net`. They show no timers and no unsent bytes, and the container's user as each
+ * socket's owner.
+ */
 import type { System } from '../system.ts';
 import { Family, type ListedSocket, readListing, type SocketEnd, SocketType, TcpState } from './listing.ts';
 
