@@ -17,6 +17,7 @@
 #define MAX_LOOP_LENGTH 4000U
 // A step takes microseconds, so a short computation is only examined for a short loop.
 #define LOOP_LENGTH_PER_TICK 32
+#define TIGHT_LOOP_LENGTH 8U
 #define ROUNDS 4U
 #define MIN_STEPS 64U
 #define MAX_STEPS (ROUNDS * MAX_LOOP_LENGTH)
@@ -29,7 +30,7 @@ static long silent_ticks;
 static unsigned longest_loop;
 
 static struct {
-  unsigned count;
+  unsigned count, limit;
   SpinState *states;
   // For each step, how many of the last states equal the first ones, as in the search of Knuth, Morris and Pratt.
   unsigned *overlaps;
@@ -50,7 +51,13 @@ bool suspects_spin(void) {
   loop.stop = NULL;
   // Stepping is slow, so a long computation is examined less and less often.
   bool is_power_of_two = (silent_ticks & (silent_ticks - 1)) == 0;
-  return silent_ticks >= 2 && is_power_of_two;
+  if (silent_ticks >= 2 && is_power_of_two) {
+    loop.limit = MIN(MAX(silent_ticks * LOOP_LENGTH_PER_TICK, longest_loop), MAX_LOOP_LENGTH);
+    return true;
+  }
+  // A program that has spun before gets a short look at each tick. MySQL spins whenever it starts a thread.
+  loop.limit = TIGHT_LOOP_LENGTH;
+  return longest_loop > 0;
 }
 
 // Returns the shortest period of the registers so far.
@@ -104,8 +111,7 @@ SpinStep follow_spin(SpinState state) {
     return loop.count-- > 0 ? SPIN_STEP_AGAIN : SPIN_NOT_FOUND;
   }
   unsigned period = add_step(state);
-  unsigned limit = MIN(MAX(silent_ticks * LOOP_LENGTH_PER_TICK, longest_loop), MAX_LOOP_LENGTH);
-  if (period > limit) return SPIN_NOT_FOUND;
+  if (period > loop.limit) return SPIN_NOT_FOUND;
   if (loop.count < MAX(ROUNDS * period, MIN_STEPS)) return SPIN_STEP_AGAIN;
   if (!examine_counters(period)) loop.stop = choose_stop(period);
   if (loop.stop == NULL) return SPIN_NOT_FOUND;
