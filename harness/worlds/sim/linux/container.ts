@@ -130,6 +130,7 @@ export class Container implements RunningProgram {
       id,
       args,
       environment: [],
+      auxiliary: new Uint8Array(),
       executable: '',
       name: '',
       startedAt: this.machine.clock.monotonic(),

@@ -52,6 +52,8 @@ export interface Process {
   name: string;
   args: readonly string[];
   environment: readonly string[];
+  /** The vector of getauxval(3). */
+  auxiliary: Uint8Array;
   /** On the monotonic clock. */
   readonly startedAt: number;
 }

@@ -112,6 +112,8 @@ function stackOf(
     [args.length],
     [...addresses.splice(0, args.length), 0],
     [...addresses.splice(0, environment.length), 0],
+  ];
+  const auxiliary = [
     [Auxiliary.path, ...addresses.splice(0, 1)],
     [Auxiliary.platform, ...addresses.splice(0, 1)],
     [Auxiliary.random, ...addresses.splice(0, 1)],
@@ -130,7 +132,8 @@ function stackOf(
     [Auxiliary.secure, 0],
     [Auxiliary.end, 0],
   ];
-  return Buffer.concat([aligned(longs(...table.flat())), data]);
+  process.auxiliary = longs(...auxiliary.flat());
+  return Buffer.concat([aligned(longs(...table.flat(), ...auxiliary.flat())), data]);
 }
 
 const aligned = (bytes: Uint8Array): Buffer => Buffer.concat([bytes], roundUp(bytes.length, 16));

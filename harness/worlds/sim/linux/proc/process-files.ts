@@ -64,6 +64,7 @@ function identityFiles(system: System, process: Process, thread: number): Childr
     root: () => linkEntry('/'),
     comm: setting(nameOf),
     cmdline: () => words(process.args),
+    auxv: () => ({ mode: FileType.file | 0o400, data: process.auxiliary }),
     environ: () => words(process.environment),
     stat: lines(() => [describeStat(system, process, thread, startTicks)]),
     status: lines(() => describeStatus(system, process, thread)),

@@ -1,5 +1,6 @@
 // Conformance of threads, signals and processes.
 #include "cases.h"
+#include <elf.h>
 #include <linux/futex.h>
 #include <setjmp.h>
 #include <spawn.h>
@@ -159,6 +160,10 @@ CASE(identity) {
   SHOW(limit.rlim_cur);
   SHOW(setuid(getuid()));
   SHOW(getgroups(0, NULL) >= 0);
+  unsigned long entry[2] = {0};
+  int vector = open("/proc/self/auxv", O_RDONLY);
+  while (read(vector, entry, sizeof entry) > 0 && entry[0] != AT_PAGESZ) continue;
+  SHOW(entry[1]);
   SHOW(umask(0));
   SHOW(sysconf(_SC_NPROCESSORS_ONLN) > 0);
   SHOW(syscall(SYS_getrandom, buffer, 100, 0));
