@@ -9,7 +9,7 @@ const inContainer: Readonly<Record<string, string>> = {
   '/proc': `acpi buddyinfo bus cgroups config.gz consoles crypto dma driver execdomains fs interrupts iomem ioports irq
     kallsyms kcore key-users keys kmsg kpage* locks misc modules mtrr pagetypeinfo pressure schedstat slabinfo softirqs sysvipc
     timer_list tty vmallocinfo zoneinfo`,
-  '/proc/self': `arch_status attr autogroup auxv clear_refs loginuid map_files mem ns numa_maps pagemap personality
+  '/proc/self': `arch_status attr autogroup clear_refs loginuid map_files mem ns numa_maps pagemap personality
     projid_map sched sessionid stack syscall timens_offsets timers timerslack_ns`,
   '/proc/self/net': `anycast6 dev_* fib_* icmp* igmp* ip6_* ip_* ipv6_route mcfilter* netfilter netlink nf_* packet
     protocols psched ptype rt6_stats rt_* snmp6 sockstat6 softnet_stat stat xfrm_stat`,

@@ -155,8 +155,9 @@ function descriptorLink(
 ): ProcNode {
   if (handle > 0) {
     const { inode } = files.get(handle);
-    const target = tree.visiblePathOf(inode) ?? `${inode.lastPath.replace('//', '/')} (deleted)`;
-    return { ...linkEntry(target), referent: inode };
+    const path = tree.visiblePathOf(inode);
+    if (path !== undefined) return linkEntry(path);
+    return { ...linkEntry(`${inode.lastPath.replace('//', '/')} (deleted)`), referent: inode };
   }
   const referent = kernelInode(handle, { process: process.id, number });
   if (typeOf(referent) === FileType.device) return linkEntry('/dev/null');

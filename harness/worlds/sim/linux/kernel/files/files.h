@@ -15,8 +15,6 @@
 #define ANY_EVENT (~0U)
 
 typedef struct Watch Watch;
-typedef struct Address Address;
-typedef struct Rights Rights;
 
 // A read or write in progress.
 typedef struct {

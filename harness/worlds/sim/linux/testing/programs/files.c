@@ -208,6 +208,8 @@ CASE(more_names) {
   SHOW(write(file, "I", 1));
   show_file("d");
   show_file("g/f");
+  sprintf(buffer, "%s/f", link_to(open("g", O_PATH)));
+  show_read(open(buffer, O_RDONLY), 9);
   SHOW(unlinkat(AT_FDCWD, "d", 1));
   SHOW(fstatat(AT_FDCWD, "d", &status, 1));
   SHOW(chmod("g", 02777) + mkdir("g/h", 0777) + stat("g/h", &status) + status.st_mode);
