@@ -1,4 +1,7 @@
-/** The bytes of a file, in chunks. Unwritten bytes read as zeros and take no memory, so a database can preallocate gigabytes. */
+/**
+ * The bytes of a file, in chunks. Unwritten bytes read as zeros and take no memory, so a database can preallocate
+ * gigabytes.
+ */
 
 export const chunkSize = 256 * 1024;
 const smallestChunk = 1024;
@@ -25,7 +28,9 @@ export class SparseBytes {
     return result;
   }
 
-  /** Like `read`, but it may be no copy. It is valid until the next change, or for good if a `prefix` came just before. */
+  /**
+   * Like `read`, but it may be no copy. It is valid until the next change, or for good if a `prefix` came just before.
+   */
   view(start: number, wantedEnd: number): Uint8Array {
     const within = start % chunkSize;
     const size = Math.min(wantedEnd, this.length) - start;

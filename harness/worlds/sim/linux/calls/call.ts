@@ -16,7 +16,10 @@ export interface Caller {
   readonly thread?: number;
 }
 
-/** A result, perhaps with bytes for the program's memory. With `wait`, the thread waits for `finish`. With `retry`, it calls again soon. */
+/**
+ * A result, perhaps with bytes for the program's memory. With `wait`, the thread waits for `finish`. With `retry`, it
+ * calls again soon.
+ */
 export type Reply =
   | number
   | 'wait'
@@ -27,7 +30,10 @@ export type Reply =
 export type Handlers = Readonly<Record<string, (call: Call) => Reply>>;
 
 const maxPathSize = 4096;
-/** In the bytes of a call, after its arguments: the position of a path that the kernel has included or -1, and that path. */
+/**
+ * In the bytes of a call, after its arguments: the position of a path that the kernel has included or -1, and that
+ * path.
+ */
 const [includedPosition, includedPath] = [48, 56];
 
 export class Call implements Caller {

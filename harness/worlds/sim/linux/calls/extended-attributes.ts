@@ -65,7 +65,9 @@ function requireSettable(inode: Inode, name: string): void {
   if (!isFile(inode) && !isFolder(inode)) throw new Errno('EPERM');
 }
 
-/** Fills the buffer at an argument, whose size is the next argument. With a size of 0, the program asks for the size. */
+/**
+ * Fills the buffer at an argument, whose size is the next argument. With a size of 0, the program asks for the size.
+ */
 function give(call: Call, buffer: number, bytes: Uint8Array): Reply {
   const room = call.long(buffer + 1);
   if (room === 0) return bytes.length;

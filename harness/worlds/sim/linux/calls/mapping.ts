@@ -52,8 +52,8 @@ export const mappingCalls: Handlers = {
 };
 
 /**
- * Maps an open file, and returns the address. A file of the host is mapped from a read-only descriptor. Beyond the end of
- * a file of the image, a program finds other bytes of the image where Linux would send SIGBUS.
+ * Maps an open file, and returns the address. A file of the host is mapped from a read-only descriptor. Beyond the end
+ * of a file of the image, a program finds other bytes of the image where Linux would send SIGBUS.
  */
 export function mapFile(
   system: System,

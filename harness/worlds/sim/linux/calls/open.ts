@@ -1,4 +1,7 @@
-/** Opens and creates files. Permissions are kept, but not checked: a mount loses its owners, so a check could fail wrongly. */
+/**
+ * Opens and creates files. Permissions are kept, but not checked: a mount loses its owners, so a check could fail
+ * wrongly.
+ */
 import { createFileContent } from '../../disk/file-content.ts';
 import { Errno, FileType, hex, isFile, isFolder, isPipe, Missing, permissionBits, typeOf } from '../abi.ts';
 import { resizeContent } from '../files/contents.ts';

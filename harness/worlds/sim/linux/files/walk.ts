@@ -21,8 +21,8 @@ export interface Place<Found> {
 }
 
 /**
- * Whether a link in the last name is followed. With false, it is if a slash comes after it. A call that changes the name
- * itself passes `never`, and checks `needsFolder` on its own.
+ * Whether a link in the last name is followed. With false, it is if a slash comes after it. A call that changes the
+ * name itself passes `never`, and checks `needsFolder` on its own.
  */
 export type FollowsLast = boolean | 'never';
 

@@ -18,8 +18,9 @@ const socketBuffer = 212_992;
 const unlimitedMemory = `${2n ** 64n - 2n ** 24n - 1n}`;
 
 /** The processor of `kernel/x86-64/cpu.c`. */
-const cpuFlags = `fpu vme de pse tsc msr pae mce cx8 apic sep mtrr pge mca cmov pat pse36 clflush mmx fxsr sse sse2 syscall nx
-  rdtscp lm pni pclmulqdq ssse3 fma cx16 sse4_1 sse4_2 movbe popcnt aes xsave avx f16c lahf_lm abm bmi1 avx2 bmi2`;
+const cpuFlags = `fpu vme de pse tsc msr pae mce cx8 apic sep mtrr pge mca cmov pat pse36 clflush mmx fxsr sse sse2
+  syscall nx rdtscp lm pni pclmulqdq ssse3 fma cx16 sse4_1 sse4_2 movbe popcnt aes xsave avx f16c lahf_lm abm bmi1 avx2
+  bmi2`;
 const caches = [
   { type: 'Data', level: 1, ways: 8, kilobytes: 32 },
   { type: 'Instruction', level: 1, ways: 8, kilobytes: 32 },
@@ -100,7 +101,8 @@ const settings = {
 };
 
 const unusedMemory = `Buffers Cached SwapCached Active Inactive Active(anon) Inactive(anon) Active(file) Inactive(file)
-  Unevictable Mlocked SwapTotal SwapFree Dirty Writeback AnonPages Mapped Shmem Slab SReclaimable SUnreclaim Committed_AS`;
+  Unevictable Mlocked SwapTotal SwapFree Dirty Writeback AnonPages Mapped Shmem Slab SReclaimable SUnreclaim
+  Committed_AS`;
 const memoryEvents = 'nr_dirty nr_writeback pgpgin pgpgout pswpin pswpout pgfault pgmajfault oom_kill';
 
 export const procLayer = (hostname: string, cpus: number): Layer =>

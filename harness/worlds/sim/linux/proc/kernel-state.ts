@@ -40,7 +40,10 @@ const initOutputs = [1, 2].map((number) => ({
   name: '',
 }));
 
-/** The process that `docker run --init` adds. It only appears in `/proc`, where scripts reach the container's output through it. */
+/**
+ * The process that `docker run --init` adds. It only appears in `/proc`, where scripts reach the container's output
+ * through it.
+ */
 export function initOf({ options, tree, processes }: System): Process {
   const [first] = processes.values();
   return {

@@ -22,7 +22,8 @@ export function networkFiles(system: System): Children {
     if_inet6: lines(() => [`${'1'.padStart(32, '0')} 01 80 10 80       lo`]),
     dev: lines(() => [
       'Inter-|   Receive                                                |  Transmit',
-      ' face |bytes    packets errs drop fifo frame compressed multicast|bytes    packets errs drop fifo colls carrier compressed',
+      ' face |bytes    packets errs drop fifo frame compressed multicast|' +
+        'bytes    packets errs drop fifo colls carrier compressed',
       ...['lo', 'eth0'].map((name) => `${name.padStart(6)}: ${zeros(16)}`),
     ]),
     route: lines(() => [

@@ -97,8 +97,8 @@ function describeLimits(process: Process): string[] {
 }
 
 /**
- * Only the host's kernel knows all mappings. These files have the shared mappings of files, and the first thread's stack,
- * which glibc and Java look for.
+ * Only the host's kernel knows all mappings. These files have the shared mappings of files, and the first thread's
+ * stack, which glibc and Java look for.
  */
 function memoryFiles({ mappings }: System, process: Process): Children {
   const range = (start: number, size: number): string => `${start.toString(16)}-${(start + size).toString(16)}`;

@@ -30,7 +30,8 @@ export function describeStat(system: System, process: Process, id: number, start
   const { name, state, parent, group, session, threads, cpuTime } = stateOf(system, process, id);
   const ticks = Math.floor((cpuTime / 1e9) * ticksPerSecond);
   return [
-    `${id} (${name}) ${state} ${parent} ${group} ${session} ${noTerminal} ${zeros(5)} ${ticks} ${zeros(3)} ${normalPriority}`,
+    `${id} (${name}) ${state} ${parent} ${group} ${session} ${noTerminal}`,
+    `${zeros(5)} ${ticks} ${zeros(3)} ${normalPriority}`,
     `${threads.length} 0 ${startTicks} ${pages * pageSize} ${pages} ${2n ** 64n - 1n} 0 0 ${stackTop - 8}`,
     `${zeros(9)} ${childSignal} ${zeros(14)}`,
   ].join(' ');
