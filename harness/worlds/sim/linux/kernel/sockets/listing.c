@@ -20,8 +20,8 @@ static bool is_listed(const Socket *socket) {
   return socket->type == SOCK_DGRAM ? socket->is_bound : tcp_state_of(socket) != STATE_CLOSE;
 }
 
-static End end_of(Address address) {
-  return (End){address.ip, address.port, address.is_ipv6};
+static End end_of(const Address *address) {
+  return (End){address->ip, address->port, address->is_ipv6};
 }
 
 static uint32_t inode_of(const Socket *socket) {
@@ -30,6 +30,7 @@ static uint32_t inode_of(const Socket *socket) {
 
 static Entry entry_of(const Socket *socket) {
   bool has_remote = socket->state == CONNECTED || socket->state == CONNECTING;
+  Address local = local_address_of(socket);
   Entry entry = {
       .family = socket->family,
       .type = socket->type,
@@ -38,8 +39,8 @@ static Entry entry_of(const Socket *socket) {
       .peer_inode = inode_of(socket->peer),
       .unread = socket->state == LISTENING ? socket->queued : socket->received.size,
       .backlog = socket->state == LISTENING ? socket->backlog : 0,
-      .local = end_of(local_address_of(socket)),
-      .remote = has_remote ? end_of(socket->remote) : (End){.is_ipv6 = true},
+      .local = end_of(&local),
+      .remote = has_remote ? end_of(&socket->remote) : (End){.is_ipv6 = true},
       .name_size = socket->local.name_size,
   };
   memcpy(entry.name, socket->local.name, entry.name_size);
