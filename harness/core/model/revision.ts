@@ -65,6 +65,8 @@ const firstRevisionWith = {
   confinedDrivers: 5,
   /** A gap of the simulator makes a pass partial. */
   namedGaps: 5,
+  /** Simulated nodes have private addresses if one of them is a Linux program. */
+  privateAddresses: 5,
 };
 
 export const runsWith = (

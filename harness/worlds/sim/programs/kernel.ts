@@ -22,6 +22,8 @@ export interface KernelOptions extends SimOptions {
    * of the operations and the sizes of the clients' messages, but not their bytes. Default: false.
    */
   readonly hashesResults?: boolean;
+  /** The machines have addresses from a private range, as containers do. Default: false. */
+  readonly hasPrivateAddresses?: boolean;
 }
 
 export interface HostSettings {
@@ -58,7 +60,13 @@ export function createKernel(options: KernelOptions, maxHosts: number): Kernel {
   const scheduler = createScheduler();
   const fingerprint = createFingerprint(options.seed, options.trace);
   const loop = new ProgramLoop(scheduler, options.mostEvents ?? Number.POSITIVE_INFINITY);
-  const internet = new Internet(maxHosts, scheduler, random, { ...networkDefaults, ...options.network });
+  const internet = new Internet(
+    maxHosts,
+    scheduler,
+    random,
+    { ...networkDefaults, ...options.network },
+    options.hasPrivateAddresses,
+  );
   const kernel: Kernel = {
     scheduler,
     loop,

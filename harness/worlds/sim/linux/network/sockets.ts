@@ -2,7 +2,6 @@
 import { milliseconds, seconds } from '#harness/core/model/define';
 import { assert } from '#harness/core/util/errors';
 import type { DatagramSocket, Endpoint, Listener, Stream, StreamEvents } from '../../programs/machine.ts';
-import { addressOf } from '../../programs/network/internet.ts';
 import { Errno } from '../abi.ts';
 import type { Notice, Values } from '../link/protocol.ts';
 import type { System } from '../system.ts';
@@ -23,7 +22,7 @@ interface ListeningSocket extends Member {
 const routeProtocol = 0;
 
 /** The clients' machine, which is the first one, also serves the stubs. */
-const stubAddress = addressOf(0);
+const stubAddressOf = (own: string): string => own.replace(/\d+$/, '1');
 
 export class Sockets {
   private readonly system: System;
@@ -87,7 +86,8 @@ export class Sockets {
     const { machine, link } = this.system;
     const stream = this.streams.get(id);
     if (stream === undefined) return;
-    if (stream.remote.address === stubAddress && isTlsHandshake(bytes)) machine.lack('TLS to a stub');
+    if (stream.remote.address === stubAddressOf(machine.address) && isTlsHandshake(bytes))
+      machine.lack('TLS to a stub');
     if (!stream.write(bytes)) link.add('set-full', [id, 1]);
   }
 

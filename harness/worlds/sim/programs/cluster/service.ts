@@ -16,6 +16,7 @@ import type { Tasks } from '#harness/worlds/common/tasks';
 import type { DeployedProgram, ProgramSettings } from '../deployment.ts';
 import type { ProgramHost } from '../host.ts';
 import { limitsFor } from '../limits.ts';
+import { addressOf as addressForClients } from '../network/internet.ts';
 import type { Caveats } from './caveats.ts';
 import type { Clients } from './clients.ts';
 import type { Logs } from './logs.ts';
@@ -119,7 +120,7 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
     },
   });
   const [mainPort] = settings.ports;
-  const addressOf = (port = mainPort ?? 0): string => `${host.address}:${port}`;
+  const addressOf = (port = mainPort ?? 0): string => `${addressForClients(host.index)}:${port}`;
   return {
     id,
     host,

@@ -7,6 +7,7 @@ import { createNetwork, type Envelope, type SimNetwork } from '../../network/net
 import type { NetworkOptions } from '../../options.ts';
 import type { Scheduler } from '../../scheduler.ts';
 import type { ProgramHost } from '../host.ts';
+import type { Endpoint } from '../machine.ts';
 import type { Sender } from './sender.ts';
 import type { Socket } from './socket.ts';
 
@@ -26,6 +27,12 @@ export const loopback = '127.0.0.1';
 /** From TEST-NET-1 (RFC 5737), which no real host uses. */
 export const addressOf = (index: number): string => `192.0.2.${index + 1}`;
 const maxAddresses = 254;
+
+/**
+ * Some servers trust or announce only private addresses, as Docker's are. Clients are still given those of `addressOf`, because a
+ * driver with native code would leave the simulation, and a private address may belong to a real host.
+ */
+const privateAddressOf = (index: number): string => `10.254.254.${index + 1}`;
 
 export const isLoopback = (address: string): boolean => address.startsWith('127.') || address === '0.0.0.0';
 
@@ -58,14 +65,17 @@ export class Internet {
   readonly dataListeners = new Set<(from: NodeId, to: NodeId) => void>();
   private readonly stalls = new Set<Stall>();
   private readonly maxHosts: number;
+  /** The address that a machine sees as its own. */
+  readonly ownAddressOf: (index: number) => string;
   private readonly byAddress = new Map<string, ProgramHost>();
   private readonly names = new Map<string, string[]>([['localhost', [loopback]]]);
   /** Indexed by `from * maxHosts + to`. */
   private readonly traffic: Traffic[];
 
-  constructor(maxHosts: number, scheduler: Scheduler, random: Random, options: NetworkOptions) {
+  constructor(maxHosts: number, scheduler: Scheduler, random: Random, options: NetworkOptions, isPrivate = false) {
     assert(maxHosts <= maxAddresses, `a simulation has at most ${maxAddresses} machines`);
     this.maxHosts = maxHosts;
+    this.ownAddressOf = isPrivate ? privateAddressOf : addressOf;
     this.scheduler = scheduler;
     this.random = random.split('segments');
     this.traffic = Array.from({ length: maxHosts ** 2 }, () => ({ packets: 0, tcpPackets: 0, isCaller: false }));
@@ -78,7 +88,7 @@ export class Internet {
   add(host: ProgramHost, aliases: readonly string[]): void {
     assert(this.hosts.length < this.maxHosts, `this simulation has room for ${this.maxHosts} machines`);
     this.hosts.push(host);
-    this.byAddress.set(host.address, host);
+    for (const address of [host.address, addressOf(host.index)]) this.byAddress.set(address, host);
     this.name(host, [host.id, ...aliases]);
   }
 
@@ -95,6 +105,11 @@ export class Internet {
   /** The machine that receives what `from` sends to `address`. */
   route(from: ProgramHost, address: string): ProgramHost | undefined {
     return isLoopback(address) ? from : this.byAddress.get(address);
+  }
+
+  /** Replaces an address that clients are given by the machine's own. */
+  translate({ address, port }: Endpoint): Endpoint {
+    return { address: this.byAddress.get(address)?.address ?? address, port };
   }
 
   /** Whether a packet from `from` would reach `to` now. */

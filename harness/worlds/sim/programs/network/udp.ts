@@ -35,7 +35,8 @@ export function bind(process: ProgramProcess, at: Endpoint, receive: Receiver): 
     });
   const socket: DatagramSocket = {
     port,
-    send(bytes, to, refused) {
+    send(bytes, given, refused) {
+      const to = internet.translate(given);
       const peer = internet.route(host, to.address);
       if (peer === undefined || !handles.has(socket)) return;
       const copy = Buffer.from(bytes);
