@@ -70,6 +70,8 @@ const mysql: Driver = ({ user = '', password = '', database }, address) => {
   const asText = { supportBigNumbers: true, bigNumberStrings: true, dateStrings: true, rowsAsArray: true };
   const login = { user, password, database: String(database ?? '') };
   const connection = createConnection({ stream, ...login, ...asText }).on('error', ignore);
+  // Newer drivers log in to MySQL 8 and later only with this. Older ones warn of it, if it is given as an option.
+  Object.assign(connection.config, { allowPublicKeyRetrieval: true });
   const numeric = [Types.LONGLONG, Types.DECIMAL, Types.NEWDECIMAL];
   return {
     async query(text, values) {

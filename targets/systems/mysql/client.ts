@@ -34,6 +34,8 @@ export async function connect(address: string, timeoutMs = 2000, login = catalog
     port: Number(port),
     ...login,
   });
+  // Newer drivers log in to MySQL 8 and later only with this. Older ones warn of it, if it is given as an option.
+  Object.assign(connection.config, { allowPublicKeyRetrieval: true });
   let isOpen = true;
   const end = (): void => {
     isOpen = false;
