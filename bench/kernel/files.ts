@@ -43,8 +43,7 @@ export async function prepareFiles(): Promise<Files> {
   const script = readFileSync(new URL('./driver.py', import.meta.url), 'utf8');
   const folder = await cachedFolder('kernel-tests', [version, goFolders, script], async (draft) => {
     writeFileSync(join(draft, 'driver.py'), script);
-    for (const path of goFolders)
-      cpSync(join(goRoot, path), join(draft, path), { recursive: true, dereference: true });
+    for (const path of goFolders) cpSync(join(goRoot, path), join(draft, path), { recursive: true, dereference: true });
     for (const suite of goSuites) {
       console.error(`building the tests of ${suite}`);
       const env = { CGO_ENABLED: '0', GOTOOLCHAIN: 'local' };

@@ -66,11 +66,13 @@ const seconds: Readonly<Record<string, number>> = {
   'bench/containers': 400,
   'bench/crash-states': 60,
   'bench/generated': 780,
+  'bench/kernel': 600,
   'bench/linux': 240,
   'bench/models': 20,
   'bench/planted': 180,
   'bench/published': 120,
   'bench/rewind': 120,
+  'bench/servers': 300,
   'bench/simulator': 120,
 
   'containers/bench/published/mechanisms/lock': 240,

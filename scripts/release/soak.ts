@@ -126,9 +126,11 @@ function benchmarkPieces(firstSeed: number): Piece[] {
     smoke('rewind', bench('rewind', '--repeats', '3')),
     smoke('crash-states', bench('crash-states')),
     smoke('generated', bench('generated')),
+    smoke('kernel', bench('kernel')),
     smoke('linux', bench('linux', 'speed')),
     smoke('models', bench('models', 'rate-limit', '--seconds', '10')),
     smoke('planted', bench('planted', 'vote-longest-log', '--seeds', '1')),
+    smoke('servers', bench('servers', 'gunicorn', 'postgres', '--time', '1m')),
     smoke('published', bench('published', 'nedb-power-loss', '--scenario', 'generated', '--seeds', '1')),
     smoke(
       'containers',

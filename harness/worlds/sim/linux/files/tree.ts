@@ -236,7 +236,8 @@ export class Tree {
     const parents = new Set(paths.map((path) => dirname(path)));
     for (const path of paths) {
       const inode = this.stored.get(this.otherDisk.find(path) as FileContent);
-      if (inode?.content === undefined || !inode.isChanged || typeOf(inode) === FileType.socket || isPipe(inode)) continue;
+      if (inode?.content === undefined || !inode.isChanged || typeOf(inode) === FileType.socket || isPipe(inode))
+        continue;
       // A listing proves no use of a log, because log rotation lists those too.
       // Nor does it for a folder with files, which are tracked themselves.
       this.machine.spared.spare(inode.content, path, !inode.isAppendedTo && !parents.has(path));
