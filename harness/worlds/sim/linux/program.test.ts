@@ -121,6 +121,11 @@ describe.skipIf(lacksLinux('simulated Linux programs'))('a Linux program', { tim
     expect([bed.exits[0]?.status, ...bed.printed()]).toEqual([127, 'exec absent: no such file or directory']);
   });
 
+  test('is refused a write that must not wait, as on many file systems, which is no gap', async () => {
+    const bed = await runCase(['write_without_waiting']);
+    expect([bed.printed(), [...bed.gaps]]).toEqual([[expect.stringContaining('Operation not supported')], []]);
+  });
+
   test('has a missing call noted, unless the user has accepted that', async () => {
     expect([...(await runCase(['watch'])).gaps]).toEqual(['the system call `inotify_init1`']);
     const accepted = await runCase(['watch'], { ignoredGaps: ['inotify_init1'] });

@@ -86,7 +86,7 @@ static long submit(unsigned long id, const struct iocb *address) {
   long parts = has_parts ? (long)request.aio_buf : (long)&whole, count = has_parts ? request.aio_nbytes : 1;
   long result =
       perform_as(number, VALUES(request.aio_fildes, parts, count, request.aio_offset, 0, request.aio_rw_flags));
-  if (result == -EBADF) return result;
+  if (result == -EBADF || result == -EOPNOTSUPP) return result;
 
   // Another thread may have destroyed it in the meantime.
   AioContext *context = find_context(id);

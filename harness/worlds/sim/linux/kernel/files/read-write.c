@@ -5,10 +5,9 @@ typedef long (*Direction)(File *file, Transfer *transfer);
 
 static long move(Direction direction, int descriptor, const struct iovec *parts, size_t count, long offset, int flags) {
   // RWF_HIPRI only affects speed.
-  if (flags & ~(RWF_HIPRI | RWF_DSYNC | RWF_SYNC | RWF_APPEND)) {
-    // Many file systems refuse RWF_NOWAIT, so programs fall back to a call that may wait.
-    return flags == RWF_NOWAIT ? -EOPNOTSUPP : missing("flags", flags, EOPNOTSUPP);
-  }
+  if (flags & ~(RWF_HIPRI | RWF_DSYNC | RWF_SYNC | RWF_APPEND | RWF_NOWAIT)) return missing("flags", flags, EOPNOTSUPP);
+  // Many file systems refuse this, so programs fall back to a call that may wait.
+  if (flags & RWF_NOWAIT) return -EOPNOTSUPP;
   Transfer transfer;
   long error = begin_transfer(&transfer, parts, count);
   transfer.offset = offset;

@@ -4,6 +4,7 @@
 #include <sys/inotify.h>
 #include <sys/shm.h>
 #include <sys/time.h>
+#include <sys/uio.h>
 
 static volatile int is_released;
 
@@ -105,6 +106,10 @@ CASE(make_folders) {
 
 CASE(watch) {
   SHOW(inotify_init1(0));
+}
+
+CASE(write_without_waiting) {
+  SHOW(pwritev2(open("a", O_WRONLY | O_CREAT, 0666), &(struct iovec){buffer, 1}, 1, 0, RWF_NOWAIT | RWF_DSYNC));
 }
 
 // Writes one file in each way at its first start, and later prints how many bytes of each are left.
