@@ -22,8 +22,16 @@ export default only(
       deliveries: httpClient(
         {
           add: ({ input, put }) => put(`/test/${input}`, {}),
-          read: async ({ get }) =>
-            (await get<{ rows: { id: string }[] }>('/test/_all_docs')).rows.map(({ id }) => Number(id)),
+          // A listing of the database reads one copy, which may still be catching up. So this lists each copy.
+          async read({ get }) {
+            const values = new Set<number>();
+            for (const node of (await get<{ cluster_nodes: string[] }>('/_membership')).cluster_nodes) {
+              const copy = (await get<string[]>(`/_node/${node}/_all_dbs`)).find((name) => name.includes('/test.'));
+              const path = `/_node/${node}/${encodeURIComponent(String(copy))}/_all_docs`;
+              for (const { id } of (await get<{ rows: { id: string }[] }>(path)).rows) values.add(Number(id));
+            }
+            return [...values];
+          },
         },
         { headers },
       ),
