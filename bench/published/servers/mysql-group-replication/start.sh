@@ -6,4 +6,4 @@ fi
 exec mysqld "${flags[@]}" --mysqlx=OFF "--server-id=${NODE#n}" "--report-host=$NODE" --gtid-mode=ON --enforce-gtid-consistency=ON \
   --plugin-load-add=group_replication.so --group-replication-group-name=aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa \
   "--group-replication-local-address=$NODE:33061" --group-replication-group-seeds=n1:33061,n2:33061,n3:33061 \
-  --group-replication-recovery-get-public-key=ON
+  --group-replication-recovery-get-public-key=ON --group-replication-ip-allowlist=10.0.0.0/8,198.18.0.0/15
