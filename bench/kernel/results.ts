@@ -18,7 +18,7 @@ export interface Driver {
   stop(): void;
 }
 
-/** In real time. The driver's own limit does not help if simulated time stands still. */
+/** In real time. The driver's own limit does not help if simulated time does not advance. */
 const limitMs = 120_000;
 
 export function markOf(line: string): { kind: string; text: string } {

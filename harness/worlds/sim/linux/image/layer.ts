@@ -20,7 +20,7 @@ export interface Entry {
   readonly target?: string;
   readonly data?: HostRange | Uint8Array;
   readonly device?: 'null' | 'zero' | 'random' | 'full' | 'terminal';
-  /** In `/proc`: makes the contents anew whenever they are read from the start. */
+  /** In `/proc`: computes the contents whenever they are read from the start. */
   readonly generate?: () => string;
   /** In `/proc`: writes succeed, and have no effect. */
   readonly ignoresWrites?: boolean;

@@ -44,7 +44,7 @@ typedef struct {
   Address address; // of the other side
   Route route;
   size_t segment_size;
-  Rights *rights;           // whoever holds the envelope must free them
+  Rights *rights;           // the holder of the envelope must free them
   struct ucred credentials; // none if the process is 0
   bool is_truncated;
 } Envelope;
