@@ -46,7 +46,7 @@ export async function search(
   const perMinute = (count: number): string => ((count * 60_000) / milliseconds).toFixed(1);
   const facts = [
     `${outcome}: ${trials} trials (${inconclusive} without a verdict) and ${rounds} rounds`,
-    `per minute ${perMinute(rounds)} rounds and ${perMinute(totals.successes)} operations`,
+    `per minute ${perMinute(trials)} trials, ${perMinute(rounds)} rounds and ${perMinute(totals.successes)} operations`,
     ...failures.map(({ anomaly, trials: count }) => `${count} with ${anomaly}`),
     ...caveats,
   ];
@@ -88,7 +88,7 @@ export async function compareStarts(server: Prepared, { seed }: Options): Promis
   const simulated = await startSeconds(server, 'sim', seed);
   const real = await startSeconds(server, 'docker', seed);
   const text = `${simulated.toFixed(1)} s of CPU time in the simulator, ${(simulated / real).toFixed(2)} times that of its containers`;
-  return { text, isRight: Number.isFinite(simulated / real) };
+  return { text, isRight: simulated / real <= 2 };
 }
 
 /** In the simulator, that is all work since the config was loaded. On containers, it is only their own. */
