@@ -57,6 +57,23 @@ describe('the event loop for programs', () => {
     expect(process.listeners('uncaughtException')).toEqual(listeners);
   });
 
+  it('lets real timers fire between dear events, long before a batch is full', async () => {
+    const bed = createBed();
+    let [events, eventsAtTimer] = [0, 0];
+    bed.add(
+      'a',
+      scripted((machine) => {
+        const work = (): void => {
+          if (++events === 1) void realDelay(0).then(() => (eventsAtTimer = events));
+          Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 110);
+        };
+        for (let i = 0; i < 4; i++) machine.after(0, work);
+      }),
+    );
+    await bed.run(1);
+    expect([1, 2]).toContain(eventsAtTimer);
+  });
+
   it('stops time until real work has finished', async () => {
     const bed = createBed();
     bed.add(

@@ -18,8 +18,11 @@ import { catchErrors, type ErrorCatcher, type Origin } from './uncaught.ts';
 
 // Captured before a simulated program or a fake timer can replace it.
 const realImmediate = boundEarly(timers.setImmediate);
+const realMs = performance.now.bind(performance);
 
 const eventsPerBatch = 256;
+/** A batch starts no event after this much real time, so that progress is shown and Ctrl-C is seen. */
+const longestBatchMs = 200;
 /** The last immediates of a batch start no event. They finish the drain of an event whose ticks throw. */
 const spareImmediates = 4;
 const maxEventsPerInstant = 1_000_000;
@@ -58,7 +61,9 @@ export class ProgramLoop implements ErrorCatcher {
       const release = catchErrors(this);
       let remaining = 0;
       let isDone = false;
+      let batchEndsAt = 0;
       const startBatch = (): void => {
+        batchEndsAt = realMs() + longestBatchMs;
         remaining = eventsPerBatch + spareImmediates;
         for (let i = 0; i < remaining; i++) realImmediate(step);
       };
@@ -66,7 +71,7 @@ export class ProgramLoop implements ErrorCatcher {
         remaining--;
         // After an uncaught exception, Node runs the next immediate before the remaining ticks.
         if (this.hasThrown) this.hasThrown = false;
-        else if (!isDone) isDone = this.advance(finished, remaining >= spareImmediates);
+        else if (!isDone) isDone = this.advance(finished, remaining >= spareImmediates && realMs() < batchEndsAt);
         if (remaining > 0) return;
         if (isDone) {
           release();
