@@ -9,9 +9,10 @@ import type { Random } from '#harness/core/util/random';
 import { catchUpTimeout, type Replicas } from '../generation.ts';
 import { makeLead } from '../play/handover.ts';
 import { readAt, servesReads } from '../play/reading.ts';
-import { hasExited, tryWrite } from '../play/serving.ts';
 import { type MoveContext, type MoveOf, majorityOf, type RoundState, type Search, without } from '../play/state.ts';
 import { describeLeaving, nameOf } from '../play/words.ts';
+import { hasExited } from '../play/writes/duty.ts';
+import { tryWrite } from '../play/writes/try-write.ts';
 import { cutOff } from './outages.ts';
 
 /** How often the node is stopped cleanly first. That often discards the log from which it would repair its files. */

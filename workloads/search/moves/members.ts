@@ -2,9 +2,9 @@
 
 import type { NodeId } from '#harness/core/model/types';
 import { stepNote } from '#harness/core/search/round';
-import { awaitWrite } from '../play/serving.ts';
 import { type MoveContext, type RoundState, replicaNodes, without } from '../play/state.ts';
 import { nameOf } from '../play/words.ts';
+import { awaitWrite } from '../play/writes/await-write.ts';
 
 const membership = 'membership';
 const joinAttempts = 3;
@@ -63,4 +63,10 @@ export async function rejoin(round: RoundState): Promise<boolean> {
     await add(round, asked, joiner);
   }
   return round.removal === undefined;
+}
+
+/** Like `rejoin`, but the run gives up if the node stays out. */
+export async function requireAllMembers(round: RoundState): Promise<void> {
+  const isComplete = await rejoin(round);
+  if (!isComplete) round.search.giveUp(`the hook \`join\` did not add ${round.removal?.node} again`);
 }

@@ -3,9 +3,9 @@
 import type { Nanos, NodeId } from '#harness/core/model/types';
 import { stepNote } from '#harness/core/search/round';
 import { cutOff } from '../moves/outages.ts';
-import { awaitWrite } from './serving.ts';
 import { majorityOf, type RoundState, replicaNodes, type Search, without } from './state.ts';
 import { describeLeaving, nameOf } from './words.ts';
+import { awaitWrite } from './writes/await-write.ts';
 
 /** Tries to make the node the leader, and resolves to whether it leads. All faults must have been healed. */
 export async function makeLead(round: RoundState, node: NodeId): Promise<boolean> {

@@ -12,7 +12,7 @@ import { bringBack, leave, restart, restartWithout } from '../moves/outages.ts';
 import { crashAtNextSite, injectOwnFault } from '../moves/own-faults.ts';
 import { callHook, endLoad, sendRequests } from '../moves/requests.ts';
 import { Disruptions } from './disruptions.ts';
-import { endRound } from './ending.ts';
+import { endRound } from './endings/end-round.ts';
 import { startLoad } from './load.ts';
 import { nodesWith } from './roles.ts';
 import type { MoveContext, RoundState, Search } from './state.ts';

@@ -4,8 +4,8 @@ import type { NodeActivity } from '#harness/core/faults/activity';
 import type { NodeId } from '#harness/core/model/types';
 import type { Trigger } from '#harness/core/search/round';
 import type { Random } from '#harness/core/util/random';
-import { awaitWriteAndAskAbsent } from './serving.ts';
 import { majorityOf, presentNodes, type RoundState, type Search } from './state.ts';
+import { awaitWriteAndAskAbsent } from './writes/await-write.ts';
 
 export interface Firing {
   readonly node: NodeId;

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { fault, historyOf } from '#checkers/lib/history.fixture';
 import { seconds } from '#harness/core/model/define';
-import { Disruptions } from './disruptions.ts';
-import { insistOnWrite } from './serving.ts';
-import type { RoundState } from './state.ts';
+import { Disruptions } from '../disruptions.ts';
+import type { RoundState } from '../state.ts';
+import { insistOnWrite } from './insist.ts';
 
 /** A group that has had faults since its start, and serves only once its connections have been reset. */
 function silentGroup(time: number): RoundState {

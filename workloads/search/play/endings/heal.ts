@@ -1,0 +1,48 @@
+/** Brings the service back after the last step of a round. */
+
+import { stepNote } from '#harness/core/search/round';
+import { requireAllMembers } from '../../moves/members.ts';
+import { despiteBackoff } from '../backoff.ts';
+import { servesReads } from '../reading.ts';
+import type { RoundState } from '../state.ts';
+import { describeEnds } from '../words.ts';
+import { awaitWrite, awaitWriteAndAskAbsent } from '../writes/await-write.ts';
+
+/** Heals the faults, and waits until the service serves. A removal that may not have taken effect is left open. */
+export async function recover(round: RoundState): Promise<void> {
+  const { search } = round;
+  const { replicas, verify } = search.generation;
+  await healAll(round);
+  // Without a leader, nothing shows whether a removal without an answer took effect.
+  if (round.removal?.isCertain || !replicas?.electsLeader) await requireAllMembers(round);
+  if (replicas?.electsLeader) await awaitLeader(round);
+  if (verify !== undefined) await despiteBackoff(search, verify());
+}
+
+/** Heals all faults and ends the load. If nodes are away, the others first get time to acknowledge a write. */
+async function healAll(round: RoundState): Promise<void> {
+  const { search, disruptions, load } = round;
+  const write = disruptions.away.length > 0 ? await awaitWriteAndAskAbsent(round) : undefined;
+  const { active } = disruptions;
+  const moment = write === undefined ? 'At the end,' : `When ${write.node} has acknowledged a write,`;
+  if (active.length > 0) search.note(stepNote, `${moment} ${describeEnds(active)}.`);
+  await disruptions.end(active);
+  await disruptions.settle();
+  load.stop();
+  await round.slowLinks?.heal();
+  await load.finish();
+  if (search.onceRemoved.size > 0) await search.cluster.restart([...search.onceRemoved]);
+}
+
+/**
+ * Waits until the group serves, if it has promised to. Sends a write only if no leader serves a read, because new work
+ * could wake a group that is stuck.
+ */
+async function awaitLeader(round: RoundState): Promise<void> {
+  const { search } = round;
+  const { replicas } = search.generation;
+  if (replicas?.provesOutageAfter === undefined) return;
+  const leader = await search.leaders.awaitAmong(replicas.nodes(), replicas.servesWithin);
+  const isServing = leader !== undefined && (await servesReads(search, replicas, leader, 0));
+  if (!isServing) await awaitWrite(round);
+}

@@ -1,0 +1,28 @@
+/** Decides what the nodes that are present owe to their clients. */
+
+import { lastChangeOf } from '#harness/core/measure/deaths';
+import type { Nanos, NodeId } from '#harness/core/model/types';
+import { majorityOf, presentNodes, type RoundState, type Search, without } from '../state.ts';
+
+export type Duty =
+  /** They are too few to elect a leader. */
+  | { readonly kind: 'minority' }
+  /** No promise limits outages, or too few of them are sure to be whole, running members. */
+  | { readonly kind: 'unpromised' }
+  /** They are a majority, but some messages between them are lost or held. */
+  | { readonly kind: 'broken-links' }
+  | { readonly kind: 'must-serve'; readonly members: readonly NodeId[]; readonly within: Nanos };
+
+export function dutyOf(round: RoundState): Duty {
+  const { search, disruptions, removal } = round;
+  const { replicas } = search.generation;
+  const present = presentNodes(round);
+  if (replicas?.electsLeader && present.length < majorityOf(search)) return { kind: 'minority' };
+  const within = replicas?.provesOutageAfter;
+  const members = without(present, [removal?.node, search.damaged]).filter((node) => !hasExited(search, node));
+  if (within === undefined || members.length < majorityOf(search)) return { kind: 'unpromised' };
+  const areConnected = disruptions.active.every(({ kind, nemesis }) => kind === 'outage' && nemesis !== 'drip');
+  return areConnected ? { kind: 'must-serve', members, within } : { kind: 'broken-links' };
+}
+
+export const hasExited = ({ soFar }: Search, node: NodeId): boolean => lastChangeOf(soFar(), node)?.kind === 'crashed';
