@@ -21,6 +21,7 @@ const notInTest: readonly SettingName[] = [
   'grep',
   'scenario',
   'search',
+  'skipCoverage',
   'guided',
   'variant',
   'set',

@@ -35,7 +35,11 @@ export function testSubject(
   if (needsOtherNodes && target.withNodes === undefined) scopes.push('named-nodes');
   if (!pattern.controls?.some(isOpenEnded)) return { name: pattern.id, scopes };
   if (search === undefined) return { name: pattern.id, scopes, alsoTakes: ['duration'] };
-  return { name: pattern.id, scopes: [...scopes, 'search'], alsoTakes: ['duration', 'search', 'keepGoing'] };
+  return {
+    name: pattern.id,
+    scopes: [...scopes, 'search'],
+    alsoTakes: ['duration', 'search', 'keepGoing', 'skipCoverage'],
+  };
 }
 
 /** @throws HarnessError if `nodes` is set, but not by the flag, and only contracts are chosen. They would all ignore it. */

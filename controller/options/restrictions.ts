@@ -60,6 +60,7 @@ export const restrictions: readonly Restriction[] = [
       'shard',
       'guided',
       'search',
+      'skipCoverage',
       'sabotage',
       'stopEarly',
       'against',
@@ -79,7 +80,7 @@ export const restrictions: readonly Restriction[] = [
     problem: () => 'is for patterns and does not apply to Maelstrom programs',
   },
   {
-    settings: ['guided'],
+    settings: ['guided', 'skipCoverage'],
     notFor: ['docker', 'process'],
     refusesFlag: 'all',
     problem: (world) => `is for the simulator only: ${world} does not measure coverage`,
@@ -132,6 +133,13 @@ export const restrictions: readonly Restriction[] = [
     refusesFlag: 'all',
     problem: () => 'does not apply: none of the chosen tests generates histories',
     hint: 'Remove it, or choose the pattern `generated`, which a service gets from `implements`, or from `clients` and `survives`. If `generated` is skipped, `--list` says what it needs.',
+  },
+  {
+    settings: ['skipCoverage'],
+    notFor: ['load', 'steps', 'contract', 'points'],
+    refusesFlag: 'all',
+    problem: () => 'does not apply: none of the chosen tests is searched',
+    hint: 'Remove it, or add --search.',
   },
   {
     settings: ['seeds', 'repeat'],

@@ -173,6 +173,10 @@ const execution = inGroup('Execution', {
     read: read.duration,
     fallbackText: 'one run for each seed',
   }),
+  skipCoverage: toggle(
+    '--skip-coverage',
+    'With --search in the simulator, do not find out which functions of the servers are reached',
+  ),
   guided: {
     ...toggle('--guided', 'Use coverage-guided search: mutate the faults of runs that reach new behavior (sim only)'),
     former: 'breed',

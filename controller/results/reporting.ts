@@ -8,7 +8,8 @@ import { mapRuns } from '../../harness/core/test/map-runs.ts';
 import { readMutations } from '../../harness/histories/mutations.ts';
 import { doneByOthers } from '../../harness/suite/shard.ts';
 import { annotations, markdownSummary } from '../../reports/github.ts';
-import { findingBlame, findingReplay, findingSentence, pageOf } from '../../reports/model.ts';
+import { findingBlame, findingReplay, findingSentence, pageName, pageOf } from '../../reports/model.ts';
+import { codeOf, lcovOf } from '../../reports/reached-code.ts';
 import type { Reporter } from '../../reports/reporter.ts';
 import { createTerminalReporter } from '../../reports/terminal/terminal.ts';
 import type { Context, Variables } from '../context.ts';
@@ -64,7 +65,7 @@ export async function writeReportFiles(
 ): Promise<string[]> {
   const names = namesOf(choice);
   const suite = withoutOtherShards(result);
-  const paths: string[] = [];
+  const paths = writeLcovFiles(suite, folder);
   if (names.has('github') || isOnGithub(choice, variables)) {
     paths.push(join(folder, 'summary.md'));
     const summary = markdownSummary(suite, variables.GITHUB_WORKSPACE);
@@ -84,6 +85,16 @@ export async function writeReportFiles(
     paths.push(...writePages(suite, folder, readMutations(root, targets), choice.keptPages));
   }
   return paths;
+}
+
+function writeLcovFiles({ findings }: SuiteResult, folder: string): string[] {
+  return findings.flatMap((finding) => {
+    const text = lcovOf(codeOf(finding));
+    if (text === '') return [];
+    const path = join(folder, pageName(finding).replace(/html$/, 'lcov'));
+    writeFileSync(path, text);
+    return path;
+  });
 }
 
 /** GitHub Actions is detected only if no reporter was chosen. */

@@ -26,6 +26,7 @@ const storedSettings: readonly SettingName[] = [
   'seed',
   'seeds',
   'search',
+  'skipCoverage',
   'variant',
   'guided',
   'sabotage',

@@ -159,9 +159,12 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
   });
 }
 
-function searchOf({ stored, chosen, settings: { search: time, keepGoing } }: SuiteRequest): SearchPlan | undefined {
+function searchOf({ stored, chosen, settings }: SuiteRequest): SearchPlan | undefined {
+  const { search: time, keepGoing, skipCoverage } = settings;
   const canSearch = chosen.some(({ pattern }) => pattern.controls?.some(isOpenEnded));
-  return time !== undefined && canSearch ? { kind: 'timed', time, keepGoing } : stored?.plan;
+  return time !== undefined && canSearch
+    ? { kind: 'timed', time, keepGoing, watchesCode: !skipCoverage }
+    : stored?.plan;
 }
 
 /** The live display would erase what a user's suite prints. */

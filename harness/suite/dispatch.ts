@@ -57,7 +57,8 @@ export async function inSimulator(
     // The tests of services take turns seed by seed, so they all begin at once.
     const createServiceRunner = createServiceRunners(pool, { stopAtFailure, shrinkFirst });
     await Promise.all(services.map((job) => run(job, createServiceRunner, finishInTime)));
-    await searchInTurn(jobs, options, (job) => simulatedTrials(pool, job), finish);
+    const watchesCode = options.search?.kind === 'timed' && options.search.watchesCode;
+    await searchInTurn(jobs, options, (job) => simulatedTrials(pool, job, watchesCode), finish);
   } finally {
     isOver = true;
     signal.removeEventListener('abort', stop);

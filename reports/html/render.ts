@@ -29,6 +29,7 @@ import { Page } from './view/page.ts';
 import { Particulars } from './view/particulars.ts';
 import { ComparisonSection } from './view/proof/comparison.ts';
 import { FurtherEvidence } from './view/proof/further-evidence.ts';
+import { ReachedCode } from './view/reached-code.ts';
 import { Stability } from './view/stability.ts';
 import { firstState, noActions } from './view/state.ts';
 
@@ -43,7 +44,7 @@ export function renderFinding(finding: Finding, suite: SuiteResult, isAbridged =
   const page = isAbridged ? { ...whole, flaws: whole.flaws.map(abridgedFlaw) } : whole;
   const body = html`<main class="static"><${Head} page=${page} /><${Chain} finding=${finding} />
     <div id="page"><${Page} page=${page} state=${firstState(page)} actions=${noActions} slots=${{ Particulars, ComparisonSection, FurtherEvidence, Stability }} /></div>
-    <${Foot} page=${page} /></main>` as VNode;
+    <${ReachedCode} finding=${finding} /><${Foot} page=${page} /></main>` as VNode;
   return document({
     title: `${statusGlyph(page.status)} ${page.id} ${statusLabel(page.status)}`,
     kind: 'finding',

@@ -25,6 +25,7 @@ import {
 } from '../model.ts';
 import { changeLines, mostUrgentFirst } from '../nights/changes.ts';
 import { linesBesideKnown, partialText, skippedScenariosText, untestedServices } from '../partial.ts';
+import { codeLines } from '../reached-code.ts';
 import type { Reporter, Screen, SuiteProgress, SuiteStart } from '../reporter.ts';
 import { needsAttention, outcomeGlyphs, outcomesText } from '../status.ts';
 import { durationText, plural, visible } from '../text.ts';
@@ -139,6 +140,7 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
       // These targets have patterns that were skipped or left to other shards.
       for (const name of [...(targets?.keys() ?? [])]) printTarget(name);
       for (const line of unpromisedLines(suite)) print(line);
+      for (const line of suite.findings.flatMap(codeLines)) print(line);
       const bad = mostUrgentFirst(suite);
       const { configuration } = suite;
       // The answers about a configuration say why it does not start.
@@ -158,7 +160,8 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
       if (untested !== undefined) print(chalk.dim(untested));
       if (verbose) for (const line of (suite.coverage ?? []).map(coverageLine)) print(line);
       if (suite.interrupted && resume !== undefined) print(`resume  ${resume}`);
-      const report = paths.at(-1);
+      for (const path of paths.filter((one) => one.endsWith('.lcov'))) print(`lcov    ${path}`);
+      const report = paths.findLast((one) => !one.endsWith('.lcov'));
       if (report !== undefined) print(`report  ${report}`);
       for (const line of linesBesideKnown(suite.findings)) print(chalk.yellow(line));
       const partial = partialText(suite.findings) ?? skippedScenariosText(suite.findings);

@@ -73,6 +73,7 @@ const seconds: Readonly<Record<string, number>> = {
   'bench/published': 120,
   'bench/rewind': 120,
   'bench/servers': 300,
+  'bench/trials': 120,
   'bench/simulator': 120,
 
   'containers/bench/published/mechanisms/lock': 240,

@@ -131,6 +131,7 @@ function benchmarkPieces(firstSeed: number): Piece[] {
     smoke('models', bench('models', 'rate-limit', '--seconds', '10')),
     smoke('planted', bench('planted', 'vote-longest-log', '--seeds', '1')),
     smoke('servers', bench('servers', 'gunicorn', 'postgres', '--time', '1m')),
+    smoke('trials', bench('trials')),
     smoke('published', bench('published', 'nedb-power-loss', '--scenario', 'generated', '--seeds', '1')),
     smoke(
       'containers',

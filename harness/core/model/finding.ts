@@ -4,6 +4,7 @@ import type { ExemptionCounts } from '../exemptions/exemptions.ts';
 import type { MatrixFault } from '../matrix/fault-model.ts';
 import type { NightlyChanges, WorstValue } from '../nights/model.ts';
 import type { FailureName } from '../search/failures.ts';
+import type { ProgramCode } from '../search/reached-code.ts';
 import type { Round } from '../search/round.ts';
 import type { SearchTotals } from '../search/trials.ts';
 import type { Concern, Failure, Outcome } from '../test/outcome.ts';
@@ -133,6 +134,8 @@ export interface Search<Run = RunResult> extends SearchTotals {
   readonly failures: readonly DistinctFailure<Run>[];
   /** The first trials without a verdict. */
   readonly undecided?: readonly Run[];
+  /** What the trials have reached of each server that ran as a Linux program in the simulator. */
+  readonly code?: readonly ProgramCode[];
 }
 
 export interface DistinctFailure<Run = RunResult> extends FailureName {

@@ -46,9 +46,30 @@ export interface CallLog {
   write(line: string): void;
 }
 
+/** A Linux program: its path in a container, and the part of a real file that has it. A program that the run has written has none. */
+export interface ProgramFile {
+  readonly path: string;
+  readonly range?: { readonly file: string; readonly offset: number; readonly length: number };
+}
+
+export interface ProgramHits {
+  readonly program: ProgramFile;
+  /** Whether it has listened on the network. */
+  readonly serves: boolean;
+  /** The numbers of the functions that it has reached. */
+  readonly functions: readonly number[];
+}
+
+/** Learns which functions the Linux programs reach. Those that it knows are not watched again. */
+export interface CodeWatch {
+  reachedIn(program: ProgramFile): ReadonlySet<number>;
+  add(hits: ProgramHits): void;
+}
+
 /** Lets a trial or a replay observe its simulated programs. None changes the execution. */
 export interface TrialProbes {
   readonly callLog?: CallLog;
+  readonly codeWatch?: CodeWatch;
   readonly watchEvents?: EventWatch;
   /** Gets a function that returns the end of each node's output, masked. Nothing is written to a file. */
   readonly holdLogs?: (read: () => Readonly<Record<NodeId, string>>) => void;

@@ -23,7 +23,12 @@ export async function startWorld({ config, secrets, roles, plan, header, recorde
     hasHostClocks: skipsIdleTime(scenario, header),
     ...defined({ fork: config.fork, signal: config.signal, logs: config.logs, stalls: header.stalls }),
     ...defined({ rules: scenario.rules, secrets, laterNemeses: scenario.steps?.nemeses }),
-    ...defined({ watchEvents: config.watchEvents, holdLogs: config.holdLogs, callLog: config.callLog }),
+    ...defined({
+      watchEvents: config.watchEvents,
+      holdLogs: config.holdLogs,
+      callLog: config.callLog,
+      codeWatch: config.codeWatch,
+    }),
     ...defined({ checksLosses: plan.checksLosses }),
     // It injects no nemesis, but its stubs must record their requests as under steps.
     ...(config.test?.explore?.tracesStore && { tracesStore: true, laterNemeses: [] }),

@@ -3,6 +3,7 @@
 import { counted, formatCount } from '../../core/measure/format.ts';
 import type { DistinctFailure, KnownViolation, RunResult, Search } from '../../core/model/finding.ts';
 import { keyOfFailure } from '../../core/search/failures.ts';
+import { addProgramCode } from '../../core/search/reached-code.ts';
 import { addTrials, concernsOfSearch, describeSearch, noTrials } from '../../core/search/trials.ts';
 import { decide } from '../../core/test/decide.ts';
 import { unacceptedIn } from '../../core/test/known.ts';
@@ -58,12 +59,14 @@ export function mergeSearches(
   if (first === undefined) return undefined;
   const failures = searches.flatMap((search) => search.failures);
   const undecided = searches.flatMap((search) => search.undecided ?? []).slice(0, maxUndecided);
+  const code = addProgramCode(searches.flatMap((search) => search.code ?? []));
   return {
     ...first,
     ...searches.reduce(addTrials, noTrials),
     milliseconds: Math.max(...searches.map(({ milliseconds }) => milliseconds)),
     failures: distinctAmong(failures, known),
     ...(undecided.length > 0 && { undecided }),
+    ...(code.length > 0 && { code }),
   };
 }
 

@@ -5,6 +5,7 @@ import { defaultLeastSuccess } from '../../core/measure/serving.ts';
 import type { DistinctFailure, RunResult, Search, Shard, ShrunkRun } from '../../core/model/finding.ts';
 import type { Nanos } from '../../core/model/types.ts';
 import { failuresIn } from '../../core/search/failures.ts';
+import type { ProgramCode } from '../../core/search/reached-code.ts';
 import type { Round } from '../../core/search/round.ts';
 import { addTrials, noTrials, type TrialTotals } from '../../core/search/trials.ts';
 import { unacceptedIn } from '../../core/test/known.ts';
@@ -21,7 +22,7 @@ import type { Trial } from './trial.ts';
 
 export type SearchPlan =
   /** Draws new rounds for this much real time. */
-  | { readonly kind: 'timed'; readonly time: Nanos; readonly keepGoing: boolean }
+  | { readonly kind: 'timed'; readonly time: Nanos; readonly keepGoing: boolean; readonly watchesCode?: boolean }
   /** Plays the rounds of a stored run, which had these nemeses, on each seed of the suite. */
   | {
       readonly kind: 'stored';
@@ -40,6 +41,8 @@ export interface TrialRunner extends TrialStore {
   perform(request: TrialRequest): Promise<Trial | Pick<Trial, 'totals'> | undefined>;
   /** Returns a run with all that its page shows, or undefined if an interruption has left nothing. */
   keep(run: RunResult): Promise<RunResult | undefined>;
+  /** What the trials so far have reached of the servers' code. */
+  reachedCode?(): Promise<readonly ProgramCode[]>;
   shrink?(failure: DistinctFailure): Promise<ShrunkRun | undefined>;
 }
 
@@ -147,6 +150,7 @@ export async function searchByTrials(
   if (sample?.valid !== 'invalid' && sample?.unrepeatable !== undefined)
     noteUnrepeated(sample.seed, sample.unrepeatable);
   const shown = told[0]?.run ?? undecided[0] ?? sample;
+  const code = (await runner.reachedCode?.()) ?? [];
   return {
     search: {
       ...totals,
@@ -154,6 +158,7 @@ export async function searchByTrials(
       milliseconds,
       failures: told,
       ...(undecided.length > 0 && { undecided }),
+      ...(code.length > 0 && { code }),
     },
     verified: { ...verified, tried: totals.trials, failed: [...new Set(told.map(({ run }) => run))].map(withoutFiles) },
     searched: noSearch,

@@ -3,8 +3,10 @@ import { once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
 import type { RunResult } from '../../core/model/finding.ts';
 import type { Nanos } from '../../core/model/types.ts';
+import type { ProgramHits } from '../../core/model/world.ts';
 import { defined } from '../../core/util/defined.ts';
 import { seedText } from '../../core/util/random.ts';
+import { CodeLedger } from '../../worlds/sim/linux/coverage/ledger.ts';
 import {
   attempt,
   createSession,
@@ -24,7 +26,8 @@ import type { Trial } from './trial.ts';
 /** How long a trial may keep running after another one has ended the search. */
 const overtimeMs = 5000;
 
-export function simulatedTrials(pool: Pool, options: SimOptions): TrialRunner {
+/** @param watchesCode whether to find out which functions the trials reach */
+export function simulatedTrials(pool: Pool, options: SimOptions, watchesCode = false): TrialRunner {
   const session = createSession(pool, options);
   const failedTrials = new Map<number, Trial>();
   const { overrides } = options;
@@ -36,6 +39,7 @@ export function simulatedTrials(pool: Pool, options: SimOptions): TrialRunner {
     overrides: { ...overrides, ...defined({ duration: lengths.get(seed) }) },
   });
   let peers = noEffort;
+  const code = watchesCode ? new CodeLedger() : undefined;
   let shrunk = 0;
   const nameOf = ({ seed }: RunResult): string => `fixed.${seedText(seed)}`;
   return {
@@ -47,12 +51,15 @@ export function simulatedTrials(pool: Pool, options: SimOptions): TrialRunner {
       // Until a trial has ended, the search has no other progress to show.
       const beat = (doing: string): unknown => ended.aborted || heartbeat(peers.trials === 0 ? doing : undefined);
       const own = createSession(pool, { ...optionsFor(seed), errors: [], heartbeat: beat });
-      const result = await unlessAbandoned(performTrial(own, { seed, peers, twice }), ended);
+      const trial = { seed, peers, twice, ...defined({ hits: code?.hits() }) };
+      const result = await unlessAbandoned(performTrial(own, trial), ended);
       options.errors.push(...own.options.errors);
       if (result?.kind !== 'trial') return undefined;
       peers = addEfforts(peers, result.effort ?? noEffort);
+      for (const hits of result.hits ?? []) code?.add(hits);
       return result;
     },
+    reachedCode: async () => (await code?.listing()) ?? [],
     store(trial) {
       if (trial.run.valid === 'invalid') failedTrials.set(trial.run.seed, trial);
       return saveFirstExecution(session, trial, nameOf(trial.run));
@@ -79,7 +86,7 @@ export function simulatedTrials(pool: Pool, options: SimOptions): TrialRunner {
 
 async function performTrial(
   session: Session,
-  trial: { seed: number; peers: Effort; twice: boolean },
+  trial: { seed: number; peers: Effort; twice: boolean; hits?: readonly ProgramHits[] },
 ): Promise<TaskResult | undefined> {
   const task = { kind: 'trial', ...session.base, ...trial } as const;
   const result = await attempt(session, task);

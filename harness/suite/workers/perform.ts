@@ -14,6 +14,7 @@ import { firstDifference, firstDifferenceOfService } from '../../run/first-diffe
 import { findTest, type NamedTest, type Registry } from '../../run/registry.ts';
 import { type FullRunResult, type RunConfig, runOnce } from '../../run/run.ts';
 import { isUsageError, type Overrides, runConfigOf, scenarioOf, testUnder } from '../../run/run-config.ts';
+import { CodeLedger } from '../../worlds/sim/linux/coverage/ledger.ts';
 import { tryCrashes } from '../crash/crash-trials.ts';
 import {
   addSearches,
@@ -163,7 +164,9 @@ async function trial(context: Context, task: TaskOf<'trial'>): Promise<TaskResul
   return again.run.valid === 'valid' ? { ...first, differs } : { ...again, run: asUnrepeatable(again.run, differs) };
 }
 
-async function executeTrial(context: Context, { seed, limitMs, peers, stuck }: TaskOf<'trial'>): Promise<TaskResult> {
+async function executeTrial(context: Context, task: TaskOf<'trial'>): Promise<TaskResult> {
+  const { seed, limitMs, peers, stuck, hits } = task;
+  const codeWatch = hits && new CodeLedger(hits);
   const timeout = limitMs === undefined ? undefined : AbortSignal.timeout(limitMs);
   const signal = timeout && context.signal ? AbortSignal.any([timeout, context.signal]) : (timeout ?? context.signal);
   const budget = peers && createBudget(peers, stuck);
@@ -174,14 +177,14 @@ async function executeTrial(context: Context, { seed, limitMs, peers, stuck }: T
   const result = await runTest(
     { ...context, signal },
     { seed },
-    budget && { watchEvents: budget.watch, holdLogs, followsVerdict: peers.trials > 0 },
+    budget && { watchEvents: budget.watch, holdLogs, followsVerdict: peers.trials > 0, ...defined({ codeWatch }) },
   );
   if ('kind' in result) return timeout?.aborted ? { kind: 'overdue' } : result;
   const { history, interrupted: _, ...run } = withFewAnomalies(result);
   const isPeer = run.hash !== undefined && run.valid !== 'unknown';
   const effort = !isPeer ? undefined : budget?.effortOf(history);
   const evidence = run.valid !== 'valid' && { run: { ...run, history }, logs: readLogs() };
-  return { kind: 'trial', ...trialOf(run, history), ...evidence, ...defined({ effort }) };
+  return { kind: 'trial', ...trialOf(run, history), ...evidence, ...defined({ effort, hits: codeWatch?.hits() }) };
 }
 
 async function crashTrials(context: Context, { seed, count }: TaskOf<'crash-trials'>): Promise<TaskResult> {

@@ -6,6 +6,7 @@
 import type { KnownViolation, RunResult, Searched, ShrunkRun, Verified } from '../../core/model/finding.ts';
 import type { FaultPlan } from '../../core/model/target.ts';
 import type { ScheduledFault } from '../../core/model/types.ts';
+import type { ProgramHits } from '../../core/model/world.ts';
 import type { HarnessError } from '../../core/util/errors.ts';
 import type { TestNames } from '../../run/registry.ts';
 import type { Overrides } from '../../run/run-config.ts';
@@ -52,6 +53,8 @@ export type Task = TaskBase &
         /** What the trials so far have cost. This one is stopped if it costs far more. */
         readonly peers?: Effort;
         readonly stuck?: StuckEvent;
+        /** The functions that the trials so far have reached. If given, the result has them too, with those of this trial. */
+        readonly hits?: readonly ProgramHits[];
         /** If it passes, a second execution must be the same. */
         readonly twice?: boolean;
       }
@@ -169,7 +172,7 @@ export type TaskResult =
   | SearchResult
   | VerifyResult
   | RecordResult
-  | ({ readonly kind: 'trial'; readonly effort?: Effort } & Trial)
+  | ({ readonly kind: 'trial'; readonly effort?: Effort; readonly hits?: readonly ProgramHits[] } & Trial)
   | FaultPlansResult
   | CrashTrials
   | ShrinkResult

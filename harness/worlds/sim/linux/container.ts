@@ -14,6 +14,7 @@ import { Call, type Reply } from './calls/call.ts';
 import { startCommand } from './calls/exec.ts';
 import { read, write } from './calls/read-write.ts';
 import { performCall } from './calls/table.ts';
+import { Breakpoints } from './coverage/breakpoints.ts';
 import { Locks } from './files/locks.ts';
 import { Mappings } from './files/mappings.ts';
 import { OpenFiles } from './files/open-files.ts';
@@ -83,6 +84,7 @@ export class Container implements RunningProgram {
       mappings: new Mappings(files),
       processes: this.processes,
       gaps,
+      breakpoints: options.codeWatch && new Breakpoints(link, options.codeWatch),
       post,
     };
     this.sockets = new Sockets(this.system);
@@ -106,6 +108,7 @@ export class Container implements RunningProgram {
 
   dispose(): void {
     this.log?.close();
+    this.system.breakpoints?.report();
     this.system.link.close();
     this.system.files.releaseAll();
   }
@@ -188,11 +191,12 @@ export class Container implements RunningProgram {
 
   /** Filling memory takes real time, so little can be added between two calls. */
   private measure(): void {
-    const { machine, link, files } = this.system;
+    const { machine, link, files, breakpoints } = this.system;
     const { sizes, hasOutgrownContainer } = machine.limits;
     const nextLimit = hasOutgrownContainer ? sizes.memory : Math.min(sizes.memory, sizes.containerMemory);
     const mapped = files.inodes().reduce((sum, { memory }) => sum + (memory?.footprint() ?? 0), 0);
-    machine.limits.measured(residentMemory(link, nextLimit), mapped);
+    const ours = breakpoints?.footprint() ?? 0;
+    machine.limits.measured(Math.max(0, residentMemory(link, nextLimit + ours) - ours), mapped);
   }
 
   private sleepUntil(deadline: number): void {
@@ -243,7 +247,7 @@ export class Container implements RunningProgram {
   }
 
   private take(notice: Notice): void {
-    const { machine, files, locks, mappings, gaps } = this.system;
+    const { machine, files, locks, mappings, gaps, breakpoints } = this.system;
     const { values, bytes } = notice;
     if (!machine.isAlive()) return;
     switch (notice.type) {
@@ -269,6 +273,11 @@ export class Container implements RunningProgram {
           startedAt: machine.clock.monotonic(),
         });
         mappings.inherit(values[0], values[1]);
+        breakpoints?.forked(values[0], values[1]);
+        break;
+      case 'listen':
+        breakpoints?.listens(values[4]);
+        this.sockets.take(notice);
         break;
       case 'exited':
         this.exited(values[0], values[1]);
@@ -287,8 +296,9 @@ export class Container implements RunningProgram {
 
   /** @param status as `wait` reports it */
   private exited(id: number, status: number): void {
-    const { machine, mappings, link, gaps } = this.system;
+    const { machine, mappings, link, gaps, breakpoints } = this.system;
     this.processes.delete(id);
+    breakpoints?.exited(id);
     mappings.removeAll(id);
     link.reap();
     if (id === checkProcess) {

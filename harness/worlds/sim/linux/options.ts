@@ -1,4 +1,5 @@
 /** What a Linux program is started with: the settings of its container, completed by those of its image. */
+import type { CodeWatch } from '#harness/core/model/world';
 import type { Layer } from './image/layer.ts';
 
 export interface LinuxOptions {
@@ -20,6 +21,7 @@ export interface LinuxOptions {
   readonly ignoredGaps?: readonly string[];
   /** Gets a line for each system call, signal and exit. That slows the run down, but does not change it. */
   readonly logCall?: ((line: string) => void) | undefined;
+  readonly codeWatch?: CodeWatch | undefined;
 }
 
 export interface LayerMount {

@@ -1,6 +1,7 @@
 /** The simulator's share of one running container: what its system calls work on. */
 import type { Random } from '#harness/core/util/random';
 import type { Machine } from '../programs/machine.ts';
+import type { Breakpoints } from './coverage/breakpoints.ts';
 import type { Inode } from './files/inode.ts';
 import type { Locks } from './files/locks.ts';
 import type { Mappings } from './files/mappings.ts';
@@ -21,6 +22,8 @@ export interface System {
   readonly files: OpenFiles;
   readonly mappings: Mappings;
   readonly locks: Locks;
+  /** Only in a trial of a search. */
+  readonly breakpoints: Breakpoints | undefined;
   readonly processes: ReadonlyMap<number, Process>;
   /** Queues an event for the kernel, and lets it run. */
   post(type: CommandType, values: readonly number[], bytes?: Uint8Array): void;

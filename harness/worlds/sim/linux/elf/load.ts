@@ -49,6 +49,7 @@ export function loadProgram(caller: Caller, launch: Launch): void {
   const { program, linker } = launch;
   system.link.perform('clear');
   const base = mapBinary(system, program);
+  system.breakpoints?.loaded(caller.process.id, program.inode, base);
   const linkerBase = linker === undefined ? 0 : mapBinary(system, linker);
   const stack = stackOf(caller, launch, base, linkerBase);
   mapZeros(system, {

@@ -9,6 +9,7 @@
 #define SHARED_MEMORY_SIZE (1L << 62)
 
 #define MAX_FORKS 1024
+#define MAX_BREAKPOINTS (16 << 20)
 
 enum { KERNELS_TURN, SIMULATORS_TURN };
 
@@ -19,4 +20,6 @@ typedef struct {
   uint64_t command_size, notice_size;
   uint8_t commands[256 << 20];
   uint8_t notices[8 << 20];
+  // For each breakpoint, whether it was hit. The simulator reads these just before it stops the kernel.
+  uint8_t reached[MAX_BREAKPOINTS];
 } Mailbox;

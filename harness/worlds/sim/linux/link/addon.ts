@@ -21,6 +21,8 @@ export interface Addon {
   pidOf(kernel: Handle): number;
   /** Fills the buffer with the IDs of the real processes that the first one has forked, of 4 bytes each. Returns their number. */
   forksOf(kernel: Handle, pids: Buffer): number;
+  /** Fills the buffer with the flags of the first breakpoints. */
+  copyReached(kernel: Handle, flags: Buffer): void;
   /** Removes the real processes that have exited. */
   reap(kernel: Handle): void;
   stop(kernel: Handle): void;

@@ -100,6 +100,13 @@ export class Link {
     return [this.addon.pidOf(this.kernel), ...Array.from({ length }, (_, index) => forks.readInt32LE(4 * index))];
   }
 
+  /** For each of the first breakpoints, 1 if it was hit. */
+  reachedFlags(count: number): Buffer {
+    const flags = Buffer.alloc(count);
+    if (count > 0) this.addon.copyReached(this.kernel, flags);
+    return flags;
+  }
+
   reap(): void {
     this.addon.reap(this.kernel);
   }

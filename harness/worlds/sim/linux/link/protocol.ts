@@ -53,6 +53,7 @@ export const commandTypes = [
   'threads',
   'sockets',
   'clear',
+  'breakpoints',
   'jump',
   'install',
   'duplicate',

@@ -31,8 +31,10 @@ export interface LinuxPrograms {
   readonly provenance: Provenance;
   /** How the run differs from one on containers, one sentence each. */
   readonly notices: readonly string[];
-  deploy(id: NodeId, logCall?: LinuxOptions['logCall']): Promise<DeployedProgram>;
+  deploy(id: NodeId, probes: Probes): Promise<DeployedProgram>;
 }
+
+type Probes = Pick<LinuxOptions, 'logCall' | 'codeWatch'>;
 
 interface Prepared {
   readonly container: SystemContainer;
@@ -90,15 +92,12 @@ export async function prepareLinux(
       ...(absent.length > 0 && { variables: { [emptyRootVariable]: absent.map(({ name }) => name).join(',') } }),
     },
     notices,
-    deploy: (id, logCall) => deploy(prepared.get(id) as Prepared, logCall),
+    deploy: (id, probes) => deploy(prepared.get(id) as Prepared, probes),
   };
 }
 
-async function deploy(
-  { container, root, options }: Prepared,
-  logCall: LinuxOptions['logCall'],
-): Promise<DeployedProgram> {
-  const program = await linuxProgram({ ...options, ...defined({ logCall }) });
+async function deploy({ container, root, options }: Prepared, probes: Probes): Promise<DeployedProgram> {
+  const program = await linuxProgram({ ...options, ...probes });
   const { environment, command, healthCheck } = options;
   return {
     program,

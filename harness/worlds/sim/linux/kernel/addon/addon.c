@@ -102,6 +102,14 @@ static napi_value forks_of(napi_env env, napi_callback_info info) {
   return to_number(env, count);
 }
 
+static napi_value copy_reached(napi_env env, napi_callback_info info) {
+  Arguments arguments = arguments_of(env, info);
+  const Mailbox *mailbox = kernel_in(arguments)->mailbox;
+  Bytes flags = bytes_at(arguments, 1);
+  if (mailbox != NULL && flags.size <= sizeof mailbox->reached) memcpy(flags.bytes, mailbox->reached, flags.size);
+  return NULL;
+}
+
 static napi_value reap(napi_env env, napi_callback_info info) {
   reap_processes(kernel_in(arguments_of(env, info)));
   return NULL;
@@ -122,7 +130,7 @@ __attribute__((visibility("default"))) napi_value napi_register_module_v1(napi_e
     const char *name;
     napi_callback function;
   } all[] = {{"launch", launch}, {"exchange", exchange}, {"pidOf", pid_of}, {"forksOf", forks_of},
-             {"reap", reap},     {"stop", stop},         {"seek", seek}};
+             {"reap", reap},     {"stop", stop},         {"seek", seek},    {"copyReached", copy_reached}};
   for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
     napi_value function;
     napi_create_function(env, all[i].name, strlen(all[i].name), all[i].function, NULL, &function);

@@ -80,6 +80,10 @@ void obey(const Record *command) {
     clear_process();
     NOTIFY(NOTICE_RESULT, 0);
     break;
+  case COMMAND_BREAKPOINTS:
+    set_breakpoints((uint8_t *)values[0], values[1], command->bytes, command->size);
+    NOTIFY(NOTICE_RESULT, 0);
+    break;
   case COMMAND_JUMP:
     reset_context(&current->context, values[0], values[1]);
     NOTIFY(NOTICE_RESULT, 0);

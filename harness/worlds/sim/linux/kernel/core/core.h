@@ -100,6 +100,7 @@ void buffer_free(Buffer *buffer);
 void open_mailbox(void);
 // A place in the mailbox for the ID of a new real process. Halts the machine if there is none.
 int32_t *place_for_fork(void);
+uint8_t *reached_flag(size_t number);
 // The caller fills the record's `size` bytes.
 Record *add_notice(Notice type, Values values, size_t size);
 // Takes back the last notice.

@@ -37,6 +37,11 @@ int32_t *place_for_fork(void) {
   halt(HALT_EXHAUSTED, EAGAIN);
 }
 
+uint8_t *reached_flag(size_t number) {
+  ASSERT(number < MAX_BREAKPOINTS);
+  return &mailbox->reached[number];
+}
+
 Record *add_notice(Notice type, Values values, size_t size) {
   if (mailbox->notice_size + record_size(size) > sizeof mailbox->notices) {
     mailbox->notice_size = 0;

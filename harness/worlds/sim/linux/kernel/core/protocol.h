@@ -12,7 +12,7 @@ typedef struct {
 typedef enum {
   // These are collected, and need no answer.
   NOTICE_PRINT,         // stream; text. Stream 3 has the records of `log.c`, each of which waits for an answer.
-  NOTICE_LISTEN,        // socket, IP address, port, backlog
+  NOTICE_LISTEN,        // socket, IP address, port, backlog, process
   NOTICE_ACCEPTED,      // listener
   NOTICE_BIND,          // socket, IP address, port
   NOTICE_SEND,          // socket; data
@@ -69,6 +69,7 @@ typedef enum {
   COMMAND_THREADS,       // process
   COMMAND_SOCKETS,       //
   COMMAND_CLEAR,         //
+  COMMAND_BREAKPOINTS,   // the program's base address, the number of its first flag; its sites, the first time
   COMMAND_JUMP,          // instruction pointer, stack pointer
 
   // These come before the COMMAND_RETURN of a call that opens a file, and have no answer.

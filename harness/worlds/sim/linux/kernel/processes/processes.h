@@ -40,6 +40,8 @@ typedef struct {
   size_t low_mappings, libraries, mappings, program_break;
   bool has_shared_files;
   Patches patches;
+  const Breakpoints *breakpoints;
+  uint8_t *program_base;
 } Layout;
 
 // Shared memory without a file. Each region that shows it has a reference.

@@ -68,7 +68,9 @@ SYSCALL(listen, int descriptor, unsigned backlog) {
   if (socket->state != LISTENING) error = begin_listening(socket);
   if (error < 0) return error;
   socket->backlog = MIN(backlog, MAX_BACKLOG);
-  if (socket->id != 0) NOTIFY(NOTICE_LISTEN, socket->id, socket->local.ip, socket->local.port, socket->backlog);
+  if (socket->id != 0) {
+    NOTIFY(NOTICE_LISTEN, socket->id, socket->local.ip, socket->local.port, socket->backlog, current->process->id);
+  }
   announce_room(socket);
   return 0;
 }

@@ -56,6 +56,8 @@ typedef struct {
   unsigned used[2];
 } Patches;
 
+typedef struct Breakpoints Breakpoints;
+
 typedef struct {
   bool is_masked;
   uint32_t basic_ecx, basic_edx, structured_ebx, extended_ecx;
@@ -65,6 +67,9 @@ typedef struct {
 #define HOST(name, ...) HOST_PADDED(SYS_##name, __VA_ARGS__, 0, 0, 0, 0, 0, 0)
 #define HOST_PADDED(number, a, b, c, d, e, f, ...)                                                                     \
   host_call((long)(a), (long)(b), (long)(c), (long)(d), (long)(e), (long)(f), number)
+
+// breakpoints.c
+void set_breakpoints(uint8_t *base, size_t first_flag, const void *offsets, size_t size);
 
 // entry.S
 long host_call(long, long, long, long, long, long, long number);

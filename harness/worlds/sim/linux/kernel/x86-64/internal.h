@@ -16,3 +16,5 @@ void load_vectors(const Vectors *vectors);
 // Performs the instruction that has just faulted, if it is one that reads the processor's identity or clock.
 bool emulate_instruction(Registers *registers);
 void patch_call_site(uint8_t *site, uint32_t number);
+// If the thread has just hit a breakpoint of `breakpoints.c`, removes it and lets the thread go on.
+bool pass_breakpoint(Registers *registers);

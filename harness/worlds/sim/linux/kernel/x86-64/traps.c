@@ -78,7 +78,7 @@ static void on_signal(int number, siginfo_t *info, ucontext_t *context) {
     registers->rip = (unsigned long)enter_system_call;
   } else if (number == SIGSEGV && info->si_code == SI_KERNEL && emulate_instruction(registers)) {
     divert(registers, maybe_preempt);
-  } else {
+  } else if (number != SIGTRAP || !pass_breakpoint(registers)) {
     fault = *info;
     divert(registers, on_fault);
   }

@@ -1,0 +1,102 @@
+/** Sets breakpoints at the functions that a search has not reached yet, in one start of a container. */
+import type { CodeWatch, ProgramFile } from '#harness/core/model/world';
+import type { Inode } from '../files/inode.ts';
+import type { Link } from '../link/link.ts';
+import { pageSize } from '../x86-64.ts';
+import { functionsOf, keyOf } from './functions.ts';
+
+interface Watched {
+  readonly program: ProgramFile;
+  readonly firstFlag: number;
+  /** The numbers of the functions at each address, in ascending order of the addresses. */
+  readonly sites: ReadonlyMap<number, readonly number[]>;
+  /** The size of the pages that have a breakpoint. */
+  readonly bytes: number;
+  serves: boolean;
+}
+
+export class Breakpoints {
+  private readonly link: Link;
+  private readonly watch: CodeWatch;
+  private readonly programs = new Map<string, Watched>();
+  private readonly byProcess = new Map<number, Watched>();
+  /** The bytes of code that each process has copied for its breakpoints. A forked one shares them. */
+  private readonly copied = new Map<number, number>();
+  private flagCount = 0;
+
+  constructor(link: Link, watch: CodeWatch) {
+    this.link = link;
+    this.watch = watch;
+  }
+
+  /** Called when the process has mapped a program at `base`. */
+  loaded(process: number, inode: Inode, base: number): void {
+    const { data } = inode.original;
+    const isOfHost = inode.content === undefined && data !== undefined && 'file' in data;
+    const program = { path: inode.lastPath, ...(isOfHost && { range: data }) };
+    const earlier = this.programs.get(keyOf(program));
+    const watched = earlier ?? this.add(program);
+    this.byProcess.set(process, watched);
+    this.copied.set(process, watched.bytes);
+    if (watched.sites.size === 0) return;
+    // The kernel keeps the list for the program's next process.
+    const addresses = Uint32Array.from(earlier === undefined ? watched.sites.keys() : []);
+    this.link.perform('breakpoints', [base, watched.firstFlag], new Uint8Array(addresses.buffer));
+  }
+
+  forked(parent: number, child: number): void {
+    const watched = this.byProcess.get(parent);
+    if (watched !== undefined) this.byProcess.set(child, watched);
+  }
+
+  exited(process: number): void {
+    this.byProcess.delete(process);
+    this.copied.delete(process);
+  }
+
+  /** The memory that the programs would not need without breakpoints. */
+  footprint(): number {
+    return [...this.copied.values()].reduce((sum, bytes) => sum + bytes, 0);
+  }
+
+  /** A program that listens on the network is the server. The others are its scripts and tools. */
+  listens(process: number): void {
+    const watched = this.byProcess.get(process);
+    if (watched !== undefined) watched.serves = true;
+  }
+
+  /** Must be called before the kernel is stopped. */
+  report(): void {
+    const flags = this.link.reachedFlags(this.flagCount);
+    for (const { program, firstFlag, sites, serves } of this.programs.values()) {
+      const functions = [...sites.values()].filter((_, index) => flags[firstFlag + index] === 1).flat();
+      this.watch.add({ program, serves, functions });
+    }
+  }
+
+  private add(program: ProgramFile): Watched {
+    const reached = this.watch.reachedIn(program);
+    const sites = new Map<number, number[]>();
+    for (const [address, number] of sitesOf(program)) {
+      if (!reached.has(number)) sites.set(address, [...(sites.get(address) ?? []), number]);
+    }
+    const pages = new Set([...sites.keys()].map((address) => Math.floor(address / pageSize)));
+    const watched = { program, firstFlag: this.flagCount, sites, bytes: pages.size * pageSize, serves: false };
+    this.flagCount += sites.size;
+    this.programs.set(keyOf(program), watched);
+    return watched;
+  }
+}
+
+type Site = readonly [address: number, functionNumber: number];
+
+const sorted = new WeakMap<object, readonly Site[]>();
+
+function sitesOf(program: ProgramFile): readonly Site[] {
+  const { functions } = functionsOf(program);
+  const sites =
+    sorted.get(functions) ??
+    functions.flatMap((one, number) => one.sites.map((address): Site => [address, number])).sort(([a], [b]) => a - b);
+  sorted.set(functions, sites);
+  return sites;
+}

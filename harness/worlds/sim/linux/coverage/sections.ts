@@ -1,0 +1,59 @@
+/** Reads the sections and the symbols of a program, as elf(5) describes them. */
+import { longAt } from '../abi.ts';
+
+export type Read = (offset: number, size: number) => Buffer;
+
+export interface Section {
+  readonly name: string;
+  readonly address: number;
+  readonly size: number;
+  bytes(): Buffer;
+}
+
+export interface ElfSymbol {
+  readonly name: string;
+  readonly address: number;
+  readonly size: number;
+  readonly isFunction: boolean;
+}
+
+const sectionHeaderSize = 64;
+const symbolSize = 24;
+const functionType = 2;
+
+export const textAt = (bytes: Buffer, at: number): string => bytes.toString('utf8', at, bytes.indexOf(0, at));
+
+/** @throws RangeError if the headers are damaged */
+export function sectionsOf(read: Read): ReadonlyMap<string, Section> {
+  const header = read(0, 64);
+  const [count, namesIndex] = [header.readUInt16LE(60), header.readUInt16LE(62)];
+  if (count === 0) return new Map();
+  const table = read(longAt(header, 40), count * sectionHeaderSize);
+  const bytesOf = (at: number): Buffer => read(longAt(table, at + 24), longAt(table, at + 32));
+  const names = bytesOf(namesIndex * sectionHeaderSize);
+  const sections = Array.from({ length: count }, (_, index): Section => {
+    const at = index * sectionHeaderSize;
+    return {
+      name: textAt(names, table.readUInt32LE(at)),
+      address: longAt(table, at + 16),
+      size: longAt(table, at + 32),
+      bytes: () => bytesOf(at),
+    };
+  });
+  return new Map(sections.map((section) => [section.name, section]));
+}
+
+/** Empty for a stripped program. */
+export function symbolsOf(sections: ReadonlyMap<string, Section>): ElfSymbol[] {
+  const [table, names] = [sections.get('.symtab')?.bytes(), sections.get('.strtab')?.bytes()];
+  if (table === undefined || names === undefined) return [];
+  return Array.from({ length: Math.floor(table.length / symbolSize) }, (_, index) => {
+    const at = index * symbolSize;
+    return {
+      name: textAt(names, table.readUInt32LE(at)),
+      address: longAt(table, at + 8),
+      size: longAt(table, at + 16),
+      isFunction: (table.readUInt8(at + 4) & 0xf) === functionType,
+    };
+  });
+}
