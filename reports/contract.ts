@@ -2,6 +2,7 @@
 
 import { roundsBefore } from '../harness/core/measure/episodes.ts';
 import type { Finding } from '../harness/core/model/finding.ts';
+import type { Anomaly } from '../harness/core/model/verdict.ts';
 import { reproductionIn } from './entries.ts';
 import { firstAnomaly, runOf, testSentence, violationOf } from './model.ts';
 import { outcomeGlyphs } from './status.ts';
@@ -43,8 +44,15 @@ export function proofLines(finding: Finding): readonly string[] {
   const lines = linesOf(waterfallOf(history, anomaly, 2 * maxProofLines));
   return [
     ...(lines.length <= maxProofLines ? lines : linesOf(waterfallOf(history, anomaly, maxProofLines - 1))),
+    ...excerptLines(anomaly),
     ...steps,
   ];
+}
+
+function excerptLines({ excerpt }: Anomaly): string[] {
+  if (excerpt === undefined) return [];
+  const rows = excerpt.rows.map(({ text, remark }) => (remark === undefined ? `   ${text}` : `✕  ${text}: ${remark}`));
+  return [excerpt.title, ...rows].map(visible);
 }
 
 const timeWidth = 9;

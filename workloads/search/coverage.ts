@@ -18,7 +18,7 @@ export class Tally {
   /** The nodes that used to serve reads, but did not answer the last audit. */
   unanswered: readonly NodeId[] = [];
 
-  count(heading: 'rounds' | 'moves' | 'triggers' | 'audits', item: string): void {
+  count(heading: 'rounds' | 'moves' | 'triggers' | 'audits' | 'watches', item: string): void {
     this.counts[heading] = { ...this.counts[heading], [item]: this.of(heading, item) + 1 };
   }
 
@@ -70,6 +70,7 @@ export function coverageOf(search: Search, abilities: Abilities): SearchCoverage
       ...goalsOfMoves(search, abilities),
       ...goalsOfPower(faults),
       ...goalsOfReads(search),
+      ...goalsOfWatches(search),
       ...goalsOfHooks(hooks),
     ]),
     remarks: [
@@ -111,6 +112,9 @@ const goalsOfReads = ({ generation, readUntil, tally }: Search): Goal[] => [
   // Never listed as reached, so that no other trial makes up for a node that may be stuck.
   ...tally.unanswered.map((node): Goal => [`${node} did not answer the last audit`, false]),
 ];
+
+const goalsOfWatches = ({ generation, tally }: Search): Goal[] =>
+  generation.watchedNodes === undefined ? [] : [['no watch received an event', tally.of('watches', 'with events') > 0]];
 
 const goalsOfHooks = (calls: readonly HookOutcome[]): Goal[] =>
   groupsOf(calls, ({ action }) => action).map((same) => [

@@ -28,6 +28,7 @@ import { LogLines } from './play/log-lines.ts';
 import { probeReaders } from './play/reading.ts';
 import { playRound } from './play/round.ts';
 import type { Search } from './play/state.ts';
+import { Watchers } from './play/watches.ts';
 import { type RoundSchedule, scheduleRounds } from './schedule.ts';
 
 /** A run with fewer successful operations is inconclusive: it shows less than a scripted scenario does. */
@@ -44,6 +45,7 @@ export async function runSearch(controls: StepControls, generation: Generation):
     lines: new LogLines(),
     sites: createSiteSearch(generation),
     tally: new Tally(),
+    watchers: new Watchers(),
     readUntil: new Map(),
     onceRemoved: new Set(),
     allServeReads: false,

@@ -3,7 +3,7 @@
 import type { Effect, Workload } from './target.ts';
 import type { Invocation, Json } from './types.ts';
 
-const readActions = /^(read|get|list|find|poll|query|scan|fetch|search|load|count)/i;
+const readActions = /^(read|get|list|find|poll|query|scan|fetch|search|load|count|watch$)/i;
 const writeActions =
   /^(write|put|set|cas|swap|add|append|insert|update|upsert|delete|remove|increment|decrement|enqueue|send|publish|push|transfer|create|save|store|deposit|withdraw)/i;
 

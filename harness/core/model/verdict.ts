@@ -50,10 +50,18 @@ export interface Anomaly {
   readonly episode?: number;
   /** The file beside the history that has the data folder as the crash left it. */
   readonly disk?: string;
+  /** The part of a stream in which it happened. */
+  readonly excerpt?: { readonly title: string; readonly rows: readonly ExcerptRow[] };
   readonly comparison?: Comparison;
   readonly counterexample?: Counterexample;
   /** A dependency cycle: each transaction must precede the next, and the last must precede the first (Adya 1999). */
   readonly cycle?: readonly CycleStep[];
+}
+
+export interface ExcerptRow {
+  readonly text: string;
+  /** What is wrong with this row. */
+  readonly remark?: string;
 }
 
 /** What requests did in one run, beside what they do without overlap or faults. */

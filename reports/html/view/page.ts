@@ -17,6 +17,7 @@ import { Goodput } from './goodput.ts';
 import { CounterexampleSection } from './proof/counterexample.ts';
 import { firstRun, opensWithPicture, type ViewProps } from './state.ts';
 import { SummarySection } from './summary.ts';
+import { Table } from './table.ts';
 import { TrafficPlot } from './traffic.ts';
 
 export function Page(props: ViewProps): VNode {
@@ -60,7 +61,7 @@ function sectionsOf(props: ViewProps, flaw: FlawPage, position: number, isHeadli
     .map((anomaly) =>
       unchanging(slots.ComparisonSection, { anomaly, isHeadline: isHeadline && anomaly.id === main?.id }),
     );
-  const excerpt = html`<${SummarySection} ...${props} flaw=${flaw} position=${position} />${anomalies.map(reproductionOf)}`;
+  const excerpt = html`<${SummarySection} ...${props} flaw=${flaw} position=${position} />${anomalies.map(excerptOf)}${anomalies.map(reproductionOf)}`;
   const proof = html`<${Counterexample} flaw=${flaw} variant=${position === state.flaw ? state.variant : firstRun(flaw)} />`;
   const evidence = main?.comparison ? comparisons.toSpliced(1, 0, excerpt, proof) : [excerpt, proof, ...comparisons];
   const goodput = html`<${Goodput} flaw=${flaw} position=${position} width=${state.width} />
@@ -79,6 +80,13 @@ const unchanging = <Props>(Component: ((props: Props) => unknown) | undefined, p
   Component === undefined
     ? html`<div dangerouslySetInnerHTML=${{ __html: '' }} />`
     : html`<div><${Component} ...${props} /></div>`;
+
+function excerptOf({ excerpt }: Anomaly): VNode | null {
+  if (excerpt === undefined) return null;
+  return html`<section><${Table} label=${excerpt.title} caption=${excerpt.title} heads=${['event', 'what is wrong']}>
+    ${excerpt.rows.map(({ text, remark }) => html`<tr class=${remark === undefined ? undefined : 'wrong'}><td class="mono">${text}</td><td>${remark}</td></tr>`)}
+  <//></section>` as VNode;
+}
 
 function reproductionOf({ name, reproduction }: Anomaly): VNode | null {
   if (reproduction === undefined) return null;

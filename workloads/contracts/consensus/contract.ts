@@ -12,6 +12,7 @@ import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
 import { versionedRead } from '../parts/rows/versions.ts';
 import { generatedPattern } from '../parts/search.ts';
 import { requireNeeds } from '../parts/validation.ts';
+import { watchRule } from '../parts/watches/operation.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
 import { model } from './model.ts';
@@ -55,6 +56,7 @@ export const definition: ContractDefinition<Promises> = {
       completionOf: (isStored) => (isStored ? { type: 'ok', output: null } : declined('cas')),
     },
     delete: { isOptional: true },
+    watch: watchRule(),
     append: { isOptional: true },
     list: {
       isOptional: true,

@@ -16,6 +16,7 @@ import { nemesesOfDamage } from '../parts/minority.ts';
 import { withDeletes } from '../parts/rows/rows.ts';
 import { hasStoredRounds } from '../parts/search.ts';
 import { tryOut } from '../parts/try-out.ts';
+import { tryWatch } from '../parts/watches/try-out.ts';
 import { createTransfers, faultsAndHooks } from './faults.ts';
 import { createLoad, tryUpdates } from './load.ts';
 import type { Promises } from './options.ts';
@@ -49,10 +50,12 @@ export const generated: ScenarioDefinition<Promises> = {
 async function steps(group: Group, given: Given<Promises>): Promise<string> {
   const operate = createLoad(group);
   await tryEachOperation(group, operate);
+  if (given.has('watch')) await tryWatch(group, () => group.commit());
   const common = faultsAndHooks(group, createTransfers(group));
   return runSearch(group, {
     ...common,
     operate,
+    ...(given.has('watch') && { watchedNodes: group.clientNodes }),
     needsSingleFaults: given.promises.failoverWithin !== undefined || given.promises.stableLeader === true,
     replicas: {
       ...common.replicas,

@@ -20,6 +20,7 @@ import { damagedMinority } from '../parts/minority.ts';
 import { pastKnownStaleReads } from '../parts/rows/known-stale-reads.ts';
 import { namingLosses } from '../parts/rows/losses.ts';
 import { sameVersions } from '../parts/rows/versions.ts';
+import { watches } from '../parts/watches/rule.ts';
 import type { Promises } from './options.ts';
 import { leaderChanges, stepDownTime } from './rules/leaders.ts';
 import { failoverTime, majorityServes } from './rules/outages.ts';
@@ -29,6 +30,7 @@ export const model = (given: Given<Promises>): Checker[] => [
   namingLosses(pastKnownStaleReads(linearizableKeys)),
   namingLosses(pastKnownStaleReads(linearizableLists), 'list'),
   sameVersions,
+  ...(given.has('watch') ? [watches] : []),
   exceptForgottenTerms(exceptUnprovenTerms(splitBrain({ signs: 2 })), given.promises),
   exceptForgottenTerms(growingTerms, given.promises),
   noCrashes(given),
@@ -48,7 +50,7 @@ const searchBudget = ({ operations }: History): number => 4_000_000 + 100 * oper
 const linearizableKeys: Checker = {
   ...linearizable(),
   check(history) {
-    const except = hasOnlyLists(history) ? [] : ['append', 'list'];
+    const except = hasOnlyLists(history) ? [] : ['append', 'list', 'watch'];
     return linearizable({ except, configurations: searchBudget(history) }).check(history);
   },
 };

@@ -7,6 +7,7 @@ import type { ContractCall, WithHooks, WithSession } from '../parts/client.ts';
 import { minorityPromises, type WithReplicas } from '../parts/minority.ts';
 import { diskPromises, duration, flag, type Stated, survives, type WithDisk } from '../parts/promises.ts';
 import type { VersionedValue } from '../parts/rows/versions.ts';
+import type { WatchCall } from '../parts/watches/operation.ts';
 
 /** The promises, operations and hooks of `consensus`. */
 export interface ConsensusOptions extends WithHooks<ConsensusHooks>, WithDisk, WithReplicas, Stated<typeof fields> {
@@ -26,6 +27,8 @@ interface ConsensusClient extends WithSession {
   append?(call: ContractCall<number>): Promise<unknown>;
   /** Returns the list under `key`, or null if there is none. */
   list?(call: ContractCall): Promise<readonly number[] | null | undefined>;
+  /** Watches all keys from the version `input` on, and passes their changes to `emit` until `signal` is aborted. The watch ends when the function does. Only `generated` calls it. */
+  watch?(call: WatchCall): Promise<unknown>;
 }
 
 interface ConsensusHooks {

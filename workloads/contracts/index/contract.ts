@@ -9,6 +9,7 @@ import { type ContractDefinition, type Given, needsOperation } from '../parts/de
 import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
 import { generatedPattern } from '../parts/search.ts';
 import { requireNeeds } from '../parts/validation.ts';
+import { watchRule } from '../parts/watches/operation.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
 import { candidates, model } from './model.ts';
@@ -77,6 +78,7 @@ export const definition: ContractDefinition<Promises> = {
     },
     find: { isRead: true, isOptional: true, returns: keys },
     range: { isRead: true, isOptional: true, returns: keys },
+    watch: watchRule(z.union([z.number(), storedText])),
   },
   hooks: { rebuild: {}, compact: {} },
   timeout: () => seconds(3),

@@ -5,6 +5,7 @@ import { turnsOn } from '../../search/draws.ts';
 import { onEach, survivedCrashes } from '../../search/faults.ts';
 import { hooksByName, randomHook } from '../parts/hooks.ts';
 import { generate } from '../parts/search.ts';
+import { tryWatch } from '../parts/watches/try-out.ts';
 import { rebuildHookOf } from './rebuild-hook.ts';
 import { rows, scenario } from './scenarios/table.ts';
 
@@ -17,7 +18,7 @@ export const generated = scenario({
     'Thousands of writes, deletes, reads and searches, on most seeds with hot rows. Some change many rows at once. Rebuilds and the crashes that a write survives come at random, on all nodes and on each alone.',
   nemeses: (promises) => [...survivedCrashes(promises), 'crash-point'],
   takes: () => 0,
-  steps(table) {
+  async steps(table) {
     const { random, promises, service, ask } = table;
     const hasHotRows = turnsOn(random);
     const countsUp = turnsOn(random);
@@ -31,7 +32,9 @@ export const generated = scenario({
     // A rebuild repairs the index, so the opening burst and most rounds have none.
     let mayRebuild = false;
     const targets = ['all', ...(service.nodes.length > 1 ? service.nodes : [])];
+    if (table.has('watch')) await tryWatch(table, () => table.succeed(table.newWrite(nextKey())));
     return generate(table, {
+      ...(table.has('watch') && { watchedNodes: table.clientNodes }),
       operate() {
         if (table.has('find') && random.chance(shares.searches)) return ask(random.pick(table.searches));
         if (random.chance(shares.reads)) return ask({ action: 'read', key: random.pick(rows), input: null });

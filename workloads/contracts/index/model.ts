@@ -21,23 +21,25 @@ import { limit, transitMargin } from '../parts/limits.ts';
 import { recoveryTime } from '../parts/restarts.ts';
 import { namingLosses } from '../parts/rows/losses.ts';
 import { freshReads, writtenValues } from '../parts/rows/reads.ts';
+import { watches } from '../parts/watches/rule.ts';
 import { lagOf, type Promises } from './options.ts';
 import { rebuildsIn } from './rebuild-hook.ts';
 import { atomicBatches } from './rules/batches.ts';
 import { rowByRow } from './rules/bulk.ts';
 import { mismatchesOf } from './rules/mismatches.ts';
 
-export const model = ({ promises, service }: Pick<Given<Promises>, 'promises' | 'service'>): Checker[] => [
-  ...rulesOnRows({ promises, service }),
+export const model = ({ promises, service, has }: Given<Promises>): Checker[] => [
+  ...rulesOnRows({ promises, service, has }),
   ...(promises.atomicBatches ? [atomicBatches] : []),
 ];
 
-const rulesOnRows = ({ promises, service }: Pick<Given<Promises>, 'promises' | 'service'>): Checker[] =>
+const rulesOnRows = ({ promises, service, has }: Pick<Given<Promises>, 'promises' | 'service' | 'has'>): Checker[] =>
   [
     ...(promises.lag === undefined ? [] : [entries(promises)]),
     ...(lagOf(promises) > 0 ? [indexLag(promises, recoveryTime(service))] : []),
     writtenValues,
     namingLosses(freshReads),
+    ...(has('watch') ? [watches] : []),
   ].map((rule) => ({ ...rule, check: (history) => rule.check(rowByRow(history)) }));
 
 export function candidates({ promises }: Given<Promises>, history: History): Candidate[] {

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import type { HttpClient } from '#harness/service/http-client';
 import type { ContractCall, WithHooks, WithSession } from '../parts/client.ts';
 import { diskPromises, durationOrNone, flag, type Stated, survives, type WithDisk } from '../parts/promises.ts';
+import type { WatchCall } from '../parts/watches/operation.ts';
 
 /** The promises, operations and hooks of `index`. */
 export interface IndexOptions extends WithHooks<IndexHooks>, WithDisk, Stated<typeof fields> {
@@ -34,6 +35,8 @@ interface IndexClient extends WithSession {
   find?(call: ContractCall<number>): Promise<readonly string[] | null>;
   /** The same for the numbers from `input.from` to `input.to`, both inclusive. */
   range?(call: ContractCall<Range>): Promise<readonly string[] | null>;
+  /** Watches all keys from the version `input` on, and passes their changes to `emit` until `signal` is aborted. The watch ends when the function does. Only `generated` calls it. */
+  watch?(call: WatchCall<number | string>): Promise<unknown>;
 }
 
 interface IndexHooks {

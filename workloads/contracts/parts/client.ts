@@ -16,6 +16,7 @@ import { describeThrown, isProgrammingError } from '#harness/service/thrown';
 import { declined, withoutAnswerNotes } from './completions.ts';
 import type { Call, FunctionRule, Plan } from './definition.ts';
 import type { InSession } from './sessions/sessions.ts';
+import { performStream } from './stream.ts';
 
 /** The argument of a contract's operation or hook: what to do, and the functions that send requests to `node`. */
 export interface ContractCall<Input = null, Session = unknown> extends ServiceContext {
@@ -75,6 +76,7 @@ export function clientsOf(
       const timeoutMs = user.isHook ? Math.ceil(hookTimeout / 1e6) : usualMs + extraMs;
       const limit = user.isHook ? hookTimeout : requestsPerCall * timeoutMs * 1e6;
       const performWith = (opened: unknown, onEnd?: () => void): Promise<Completion> => {
+        if (user.isStream) return watch(connection, user, invocation, { ...settings, timeoutMs }, shaped, opened);
         const tooLate = new Promise<Completion>((resolve) =>
           connection.after(limit, () => resolve(undecided(user, `no answer within ${formatDuration(limit)}`))),
         );
@@ -147,6 +149,15 @@ async function perform(
   }
 }
 
+const watch: typeof perform = (connection, user, invocation, settings, shaped, opened) => {
+  const { returns: _, ...withoutResult } = user;
+  return performStream(
+    invocation,
+    (stream) => perform(connection, { ...withoutResult, extras: () => stream }, invocation, settings, shaped, opened),
+    (events) => shaped(invocation.action, user, events),
+  );
+};
+
 type ShapeCheck = (action: string, user: UserFunction, result: unknown) => Completion;
 
 /**
@@ -165,10 +176,11 @@ function createShapeCheck(): ShapeCheck {
       return user.completionOf?.(output) ?? { type: 'ok', output };
     }
     const place = placeOf(nan ?? parsed?.error.issues[0]?.path.map(String) ?? []);
+    const [did, must] = user.isStream ? ['emitted', 'emit'] : ['returned', 'return'];
     const problem =
       result instanceof Error
         ? `\`${action}\` threw ${describeThrown(result)}`
-        : `\`${action}\` returned ${preview(result)}${place && `, which is wrong${place}`}, but must return ${returns?.description}`;
+        : `\`${action}\` ${did} ${preview(result)}${place && `, which is wrong${place}`}, but must ${must} ${returns?.description}`;
     if (proven.has(action)) return { ...undecided(user, problem), output: json, notes: { unusable: true } };
     const hint = 'Fix that function. In a `client`, `get` returns the parsed body, or null for a 404.';
     throw new Refusal(`The ${isHook ? 'hook' : 'operation'} ${problem}.`, hint);

@@ -74,6 +74,8 @@ export interface FunctionRule {
   readonly holding?: 'takes' | 'needs' | 'ends';
   /** It changes nothing, so any error is a `fail`. */
   readonly isRead?: true;
+  /** It stays open, and passes events to `emit`. `returns` describes the list of all of them. */
+  readonly isStream?: true;
   /** Hooks always are. */
   readonly isOptional?: true;
 }

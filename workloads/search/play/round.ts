@@ -26,6 +26,8 @@ import { awaitTrigger, type Firing } from './triggers.ts';
 export async function playRound(search: Search, plan: Round, deadline = Number.POSITIVE_INFINITY): Promise<boolean> {
   const start = search.now();
   const round = beginRound(search, plan);
+  const { watchedNodes } = search.generation;
+  const endWatches = watchedNodes && search.watchers.start(search, watchedNodes, createRandom(plan.stream).split('watches'));
   try {
     let movesMade = 0;
     for (const step of plan.steps) {
@@ -39,6 +41,7 @@ export async function playRound(search: Search, plan: Round, deadline = Number.P
     return true;
   } finally {
     round.load.stop();
+    if (endWatches !== undefined) await endWatches();
   }
 }
 

@@ -11,6 +11,7 @@ import type { Disruptions } from './disruptions.ts';
 import type { Leaders } from './leaders.ts';
 import type { RoundLoad } from './load.ts';
 import type { LogLines } from './log-lines.ts';
+import type { Watchers } from './watches.ts';
 
 export interface Search extends StepControls {
   readonly generation: Generation;
@@ -18,6 +19,7 @@ export interface Search extends StepControls {
   readonly lines: LogLines;
   readonly sites: SiteSearch;
   readonly tally: Tally;
+  readonly watchers: Watchers;
   /** For each node, the time before which all changes have been read there. */
   readonly readUntil: Map<NodeId, Nanos>;
   /** The nodes that were ever asked to leave the group. One may exit much later, when it finds that in its log. */

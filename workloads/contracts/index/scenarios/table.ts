@@ -51,6 +51,7 @@ const ranges = [
   { from: 3, to: 99 },
   { from: 11, to: 11 },
 ];
+const firstUniqueNumber = 1000;
 const clients = 6;
 /** Libraries take another path above some size, such as building the index again. */
 const bulkSizes = [1, 2, 3, 5, 8, 16, 40];
@@ -85,7 +86,10 @@ function tableOf(
     ...(has('range') ? ranges : []).map((input) => ({ action: 'range', input })),
   ];
   const ask = (invocation: Invocation): Promise<Operation> => send({ ...invocation, node: random.pick(clientNodes) });
-  const newWrite = (key: string): Invocation => ({ action: 'write', key, input: random.pick(numbers) });
+  // A number that is written only once tells which write an event is of. An index needs equal ones.
+  let lastNumber = firstUniqueNumber + soFar().operations.length * rows.length;
+  const numberOf = (among: readonly number[]): number => (has('watch') && !has('find') ? ++lastNumber : random.pick(among));
+  const newWrite = (key: string): Invocation => ({ action: 'write', key, input: numberOf(numbers) });
   const change = (key: string, deleteShare = 0.25): Promise<Operation> =>
     ask(has('delete') && random.chance(deleteShare) ? { action: 'delete', key, input: null } : newWrite(key));
 
@@ -94,7 +98,7 @@ function tableOf(
     const keys = random.shuffle(rows).slice(0, random.pick(bulkSizes));
     if (action === 'deleteMany') return { action, input: keys };
     const values = random.pick([numbers, [random.pick(numbers)]]);
-    return { action, input: keys.map((key) => ({ key, value: random.pick(values) })) };
+    return { action, input: keys.map((key) => ({ key, value: numberOf(values) })) };
   }
 
   async function succeed(invocation: Invocation): Promise<Operation> {

@@ -1,0 +1,65 @@
+/** Keeps watches open during a round. Each resumes at any node, where the last one ended or a little before. */
+
+import { isOk } from '#harness/core/measure/outcomes';
+import type { Json, NodeId, Operation } from '#harness/core/model/types';
+import type { Random } from '#harness/core/util/random';
+import { timeUpTo } from '../draws.ts';
+import type { Search } from './state.ts';
+
+/** An event in the output of the operation `watch`. */
+export type Received = { readonly key: string; readonly value: Json; readonly version: number };
+
+export const receivedBy = (one: Operation): readonly Received[] =>
+  one.action === 'watch' && isOk(one) ? (one.completion.output as readonly Received[]) : [];
+
+/** A store that compacts its history may serve only its newest versions. Watches that go back try the edge of those. */
+const recentVersions = 8;
+const shares = { untilRoundEnds: 0.15, goesBack: 0.25, startsAtPresent: 0.05 };
+/** In multiples of `reactsWithin`. */
+const times = { longestWatch: 10, pause: 0.1, afterFailure: 0.25, lastEvents: 0.1 };
+
+export class Watchers {
+  /** The version that each watcher needs next. They keep it from round to round. */
+  readonly #next = new Map<number, number>();
+  /** The newest versions that any watch has received, ascending. */
+  #recent: number[] = [];
+
+  /** Starts one watcher more than there are nodes. Returns a function that ends them, once the last events have had time to arrive. */
+  start(search: Search, nodes: readonly NodeId[], random: Random): () => Promise<void> {
+    let close = (): void => {};
+    const round = { isOver: false, end: new Promise<void>((resolve) => (close = resolve)) };
+    const watchers = Array.from({ length: nodes.length + 1 }, async (_, watcher) => {
+      const draws = random.split(`watcher ${watcher}`);
+      while (!round.isOver) await this.#watchOnce(search, watcher, draws.pick(nodes), round.end, draws);
+    });
+    const ended = Promise.allSettled(watchers);
+    return async () => {
+      await search.sleep(times.lastEvents * search.generation.reactsWithin).finally(() => {
+        round.isOver = true;
+        close();
+      });
+      for (const result of await ended) if (result.status === 'rejected') throw result.reason;
+    };
+  }
+
+  async #watchOnce(search: Search, watcher: number, node: NodeId, roundEnd: Promise<void>, random: Random): Promise<void> {
+    const { send, sleep, generation, tally } = search;
+    const { reactsWithin } = generation;
+    const from = this.#firstVersionOf(watcher, random);
+    const length = times.pause * reactsWithin + timeUpTo(random, times.longestWatch * reactsWithin);
+    const until = random.chance(shares.untilRoundEnds) ? roundEnd : Promise.race([roundEnd, sleep(length)]);
+    const versions = receivedBy(await send({ action: 'watch', input: from, node, until })).map(({ version }) => version);
+    tally.count('watches', versions.length > 0 ? 'with events' : 'without');
+    this.#recent = [...new Set([...this.#recent, ...versions])].sort((a, b) => a - b).slice(-recentVersions);
+    // After a watch without events, the store may no longer have that version.
+    const next = versions.length > 0 ? (versions.at(-1) as number) + 1 : this.#recent.find((version) => version > (from ?? 0));
+    if (next !== undefined) this.#next.set(watcher, next);
+    await Promise.race([roundEnd, sleep(random.unit() * reactsWithin * (versions.length > 0 ? times.pause : times.afterFailure))]);
+  }
+
+  #firstVersionOf(watcher: number, random: Random): number | null {
+    if (this.#recent.length === 0 || random.chance(shares.startsAtPresent)) return null;
+    const next = this.#next.get(watcher);
+    return next === undefined || random.chance(shares.goesBack) ? random.pick(this.#recent) : next;
+  }
+}
