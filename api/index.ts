@@ -203,7 +203,6 @@ export { circuitBreaker } from '../workloads/contracts/circuit-breaker/contract.
 export type { CircuitBreakerOptions } from '../workloads/contracts/circuit-breaker/options.ts';
 export { consensus } from '../workloads/contracts/consensus/contract.ts';
 export type { ConsensusOptions } from '../workloads/contracts/consensus/options.ts';
-export type { WatchCall, WatchEvent } from '../workloads/contracts/parts/watches/operation.ts';
 export { events, queue } from '../workloads/contracts/events/contract.ts';
 export type { EventsOptions } from '../workloads/contracts/events/options.ts';
 export { fanOut } from '../workloads/contracts/fan-out/contract.ts';
@@ -231,6 +230,7 @@ export type {
   SamplingModule,
   ShadowModule,
 } from '../workloads/contracts/parts/modules/types.ts';
+export type { WatchCall, WatchEvent } from '../workloads/contracts/parts/watches/operation.ts';
 export { proxy } from '../workloads/contracts/proxy/contract.ts';
 export type { ProxyOptions } from '../workloads/contracts/proxy/options.ts';
 export { quorum } from '../workloads/contracts/quorum/contract.ts';

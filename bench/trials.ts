@@ -21,7 +21,7 @@ import { startThread } from '../harness/suite/workers/thread.ts';
 import type { WorkerMessage } from '../harness/suite/workers/worker.ts';
 import { createActivity } from '../harness/worlds/sim/activity.ts';
 import { root } from '../test/testing/program.ts';
-import { build } from './planted/build.ts';
+import { build, type Library, libraries } from './planted/build.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -56,7 +56,10 @@ process.exit(equal === seeds || values.against !== undefined ? 0 : 1);
 
 /** Outside this checkout, the config imports the pitchpole that runs it. */
 function copyOfPlanted(): string {
-  const [built, copy] = [build('etcd'), mkdtempSync(join(tmpdir(), 'pitchpole-bench-'))];
+  const [built, copy] = [
+    build(libraries.find(({ name }) => name === 'etcd') as Library),
+    mkdtempSync(join(tmpdir(), 'pitchpole-bench-')),
+  ];
   process.on('exit', () => rmSync(copy, { recursive: true }));
   for (const name of ['app', 'pitchpole.config.ts']) cpSync(join(built, name), join(copy, name), { recursive: true });
   return join(copy, 'pitchpole.config.ts');

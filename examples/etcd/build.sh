@@ -1,8 +1,8 @@
 #!/bin/sh
-# Builds a release of etcd into bin/, with Go: sh build.sh 3.5.21
+# Builds a release of etcd into bin/ or another folder, with Go: sh build.sh 3.5.21 [FOLDER]
 set -eu
 version=${1:?Give a version, such as 3.5.21.}
-output=$(cd "$(dirname "$0")" && pwd)/bin/etcd
+output=$(cd "$(dirname "$0")" && pwd)/${2:-bin}/etcd
 module=$(mktemp -d)
 trap 'rm -r "$module"' EXIT
 cd "$module"

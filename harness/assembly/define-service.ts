@@ -22,6 +22,7 @@ import { resolveModule } from '../service/modules/module.ts';
 import { layoutOf } from '../service/nodes.ts';
 import type { ServicePromises } from '../service/promises.ts';
 import { tryRead, withShapeCheck } from '../service/read-shapes.ts';
+import { containerChangesOf } from '../service/redeployment.ts';
 import { type SelfContainedClient, withClientReadiness } from '../service/self-contained-client.ts';
 import type { Service } from '../service/service.ts';
 import { statusHooks } from '../service/status.ts';
@@ -70,7 +71,7 @@ export function defineService(
   }
   const { services, isClientNode, ...nodes } = layoutOf(service);
   const members = Object.values(services).flat();
-  const { leads, ...status } = statusHooks(withClientReadiness(service, members, isClientNode), isClientNode);
+  const { leads, progress, ...status } = statusHooks(withClientReadiness(service, members, isClientNode), isClientNode);
   const stubs = resolveStubs(service.stubs ?? {});
   if (users !== undefined) validateUsers(users);
   const http = settingsOf(service.http, users);
@@ -98,6 +99,7 @@ export function defineService(
   const promisedChecks = (load: Scenario): readonly Checker[] => builtIns?.promisedChecks(service, load) ?? [];
   const tested = { ...service, worlds, clients, leaderCheck: builtIns?.leaderCheck, promisedChecks };
   const hasPromises = contracts.length > 0 || service.survives !== undefined;
+  const changes = containerChangesOf(service, hasPromises);
   const layout = {
     nodes: size === undefined ? members : Object.keys(nodes.roles(size)),
     clientNodes: hasPromises ? clientNodesOf(nodes.roles(size ?? nodes.defaultNodes)) : [],
@@ -118,6 +120,7 @@ export function defineService(
       ...layout,
       hasHelpers: () => helperIds().length > 0,
       hasLeads: leads !== undefined,
+      changes: changes?.names ?? [],
       http: service.http ?? {},
       scenario: { ...sharedWithContracts(service), ...defined({ nodes: size }) },
       ...defined({ moduleExports: module?.used }),
@@ -131,7 +134,7 @@ export function defineService(
     definition,
     worlds,
     ...nodes,
-    ...defined({ leads, workloads: workloads.length === 0 ? undefined : workloads }),
+    ...defined({ leads, progress, workloads: workloads.length === 0 ? undefined : workloads }),
     ...(hasPromises &&
       typeof service.nodes === 'number' && {
         withNodes(count: number) {
@@ -150,7 +153,7 @@ export function defineService(
       container,
       recordCalls,
       stubs,
-      ...defined({ helpers, image, programs, holdsOutput: application?.suite && true }),
+      ...defined({ helpers, image, programs, changes, holdsOutput: application?.suite && true }),
       ...status,
     },
     async prepare(connection: Connection, running: string) {

@@ -1,5 +1,6 @@
 /** The test `generated` of each workload in `clients`. The search itself is in `workloads`, which the harness cannot import. */
 
+import { containerChangeNames } from '../core/model/stack/container.ts';
 import type { FailurePattern, Scenario } from '../core/model/target.ts';
 import { mistake } from '../service/mistakes.ts';
 import { promisesMadeBy, type SearchedService } from '../service/promises.ts';
@@ -33,7 +34,8 @@ export function searchTestsOf(
   }
   if (Object.hasOwn(service.faults ?? {}, 'generated'))
     throw mistake('`faults` has a test called `generated`, as the search is.', 'Give that test another name.');
-  const searched = { ...layout, promises: service, hooks: Object.keys(service.hooks ?? {}) };
+  const changes = containerChangeNames.filter((name) => service[name] !== undefined);
+  const searched = { ...layout, promises: service, changes, hooks: Object.keys(service.hooks ?? {}) };
   const concurrency = Math.max(leastClients, clientsPerNode * layout.clientNodes.length);
   // The search aims its reads by itself.
   const plan = { concurrency, rate: highestRate, faults: [], duration: 0, aimsReads: false };

@@ -27,7 +27,7 @@ const hookTimeout = seconds(30);
 /** Keeps a hook apart from an operation of the same name. */
 export const hookAction = (name: string): string => `hooks.${name}`;
 /** The hooks that the search calls with another node as their input. */
-export const memberHooks: readonly string[] = ['transfer', 'leave', 'join'];
+export const memberHooks: readonly string[] = ['transfer', 'leave', 'addLearner', 'join'];
 
 /** @throws HarnessError unless they are functions by name */
 export function validateHooks(hooks: ServiceHooks): void {

@@ -39,6 +39,8 @@ export const promisesMadeBy = (service: ServicePromises): string[] =>
 export interface SearchedService {
   readonly promises: ServicePromises;
   readonly hooks: readonly string[];
+  /** Which of `upgrade` and `newMember` it has. Default: none. */
+  readonly changes?: readonly string[];
   readonly nodes: readonly string[];
   readonly clientNodes: readonly string[];
 }

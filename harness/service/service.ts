@@ -12,6 +12,7 @@ import type { ServiceModule } from './modules/module.ts';
 import type { ServiceNodes } from './nodes.ts';
 import type { ServicePrograms } from './programs.ts';
 import type { ServicePromises } from './promises.ts';
+import type { ServiceRedeployment } from './redeployment.ts';
 import type { ServiceStatus } from './status.ts';
 import type { Stub } from './stubs/stubs.ts';
 import type { Users } from './users/login.ts';
@@ -21,6 +22,7 @@ export interface Service
   extends Partial<Pick<System, 'container' | 'helpers' | 'image'>>,
     ServiceNodes,
     ServiceStatus,
+    ServiceRedeployment,
     ServicePromises {
   /** The first part of the IDs of its tests, as in `shop/kill`. */
   readonly name: string;

@@ -22,14 +22,21 @@ export interface ServiceStatus extends Pick<System, 'assemble' | 'ready'> {
    * @example leads: (state) => state.role === 'leader' && { term: Number(state.term) }
    */
   leads?(state: JsonObject): boolean | { readonly term: number } | undefined;
+  /**
+   * Returns how far a node with this state has got, such as the index of its last applied entry. After each round of the search, an idle
+   * follower must then catch up with the leader within `scenario.recoverWithin`.
+   *
+   * @example progress: (state) => Number(state.applied)
+   */
+  progress?(state: JsonObject): number;
   /** Whether the cluster has formed, given the state of each client node. The load waits for it. Default: a node leads. */
   formed?(states: Readonly<Record<NodeId, JsonObject>>): boolean;
 }
 
-type Hooks = Pick<System, 'assemble' | 'inspect' | 'ready'> & Pick<Target, 'leads'>;
+type Hooks = Pick<System, 'assemble' | 'inspect' | 'ready'> & Pick<Target, 'leads' | 'progress'>;
 
 export function statusHooks(status: ServiceStatus, isClientNode: (node: NodeId) => boolean): Hooks {
-  const { health, inspect: source, leads: isLeader, formed } = status;
+  const { health, inspect: source, leads: isLeader, progress, formed } = status;
   const inspect = source === undefined ? undefined : hookFrom(source, (read) => read);
   if (inspect === undefined && (isLeader ?? formed) !== undefined) {
     const message = `\`${isLeader === undefined ? 'formed' : 'leads'}\` needs the state of each node.`;
@@ -39,6 +46,9 @@ export function statusHooks(status: ServiceStatus, isClientNode: (node: NodeId) 
     throw mistake('`formed` and `assemble` both say when the cluster has formed.', 'Remove one of them.');
   }
   if (isLeader !== undefined) requireFunction('`defineService`', 'leads', isLeader, leadsExample);
+  if (progress !== undefined) requireFunction('`defineService`', 'progress', progress, progressExample);
+  if (progress !== undefined && isLeader === undefined)
+    throw mistake('`progress` needs `leads`, to know how far the followers must get.', 'Add that, or remove it.');
   const leads = isLeader && ((state: Json) => leadershipIn(state, isLeader));
   const isFormed =
     formed ?? (leads && ((states: Readonly<Record<NodeId, JsonObject>>) => Object.values(states).some(leads)));
@@ -50,6 +60,7 @@ export function statusHooks(status: ServiceStatus, isClientNode: (node: NodeId) 
   return defined({
     inspect,
     leads,
+    progress: progress && ((state: Json) => progressIn(state, progress)),
     assemble,
     ready: status.ready ?? (health === undefined ? undefined : isHealthyAt(health)),
   });
@@ -80,6 +91,19 @@ function leadershipIn(state: Json, leads: NonNullable<ServiceStatus['leads']>): 
   throw new Refusal(
     `\`leads\` returned ${what} for the state ${preview(state)}.`,
     `Return true, false or a numeric term, for example ${leadsExample}.`,
+  );
+}
+
+const progressExample = '(state) => Number(state.applied)';
+
+/** A node that starts may not know yet, so NaN is no mistake. A search in which no node ever knows is partial. */
+function progressIn(state: Json, progress: NonNullable<ServiceStatus['progress']>): number | undefined {
+  if (isObject(state) && Object.keys(state).length === 0) return undefined;
+  const result: unknown = progress(state as JsonObject);
+  if (typeof result === 'number') return Number.isFinite(result) ? result : undefined;
+  throw new Refusal(
+    `\`progress\` returned ${preview(result)} for the state ${preview(state)}.`,
+    `Return a number, for example ${progressExample}.`,
   );
 }
 

@@ -6,6 +6,7 @@ import { groupsOf } from '../../harness/core/util/groups.ts';
 import { canInject } from './faults.ts';
 import type { Generation } from './generation.ts';
 import { hasCrashSites } from './moves/crash-sites.ts';
+import { nodesToUpgrade } from './moves/redeploy.ts';
 import { reportsLeaders } from './play/leaders.ts';
 
 export interface Abilities {
@@ -33,6 +34,9 @@ export interface Abilities {
   readonly damages: readonly string[];
   /** The hooks that a step may call at a replica, except those for membership. */
   readonly hooks: readonly string[];
+  /** The number of nodes that an upgrade has to reach. */
+  readonly upgradedNodes: number;
+  readonly toleratesRollback: boolean;
 }
 
 export function abilitiesOf(controls: StepControls, generation: Generation): Abilities {
@@ -40,7 +44,8 @@ export function abilitiesOf(controls: StepControls, generation: Generation): Abi
   const { replicas, faults } = generation;
   const crashes = (replicas?.crashes() ?? []).filter((by) => by !== 'torn-write' && canInject(controls, by));
   const damages = replicas?.damages ?? [];
-  const hooks = (replicas?.hooks ?? []).filter((name) => name !== 'leave' && name !== 'join');
+  const hooks = (replicas?.hooks ?? []).filter((name) => !['leave', 'addLearner', 'join'].includes(name));
+  const upgradedNodes = nodesToUpgrade(controls, generation).length;
   const isReplicated = replicas !== undefined && can.has('cut');
   const isPossible: Record<Move['do'], boolean> = {
     leave: isReplicated,
@@ -56,6 +61,7 @@ export function abilitiesOf(controls: StepControls, generation: Generation): Abi
     silence: true,
     hook: hooks.length > 0,
     'change-members': replicas?.hooks?.includes('leave') === true,
+    upgrade: upgradedNodes > 0,
     damage: damages.length > 0,
     'crash-at-site': hasCrashSites(controls, generation.crashes),
     fault: faults.length > 0,
@@ -83,5 +89,7 @@ export function abilitiesOf(controls: StepControls, generation: Generation): Abi
     crashes,
     damages,
     hooks,
+    upgradedNodes,
+    toleratesRollback: controls.cluster.redeployment?.toleratesRollback === true,
   };
 }

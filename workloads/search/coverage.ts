@@ -18,7 +18,7 @@ export class Tally {
   /** The nodes that used to serve reads, but did not answer the last audit. */
   unanswered: readonly NodeId[] = [];
 
-  count(heading: 'rounds' | 'moves' | 'triggers' | 'audits' | 'watches', item: string): void {
+  count(heading: 'rounds' | 'moves' | 'triggers' | 'audits' | 'watches' | 'upgrades', item: string): void {
     this.counts[heading] = { ...this.counts[heading], [item]: this.of(heading, item) + 1 };
   }
 
@@ -71,6 +71,7 @@ export function coverageOf(search: Search, abilities: Abilities): SearchCoverage
       ...goalsOfPower(faults),
       ...goalsOfReads(search),
       ...goalsOfWatches(search),
+      ...goalsOfRedeployment(search, abilities),
       ...goalsOfHooks(hooks),
     ]),
     remarks: [
@@ -115,6 +116,25 @@ const goalsOfReads = ({ generation, readUntil, tally }: Search): Goal[] => [
 
 const goalsOfWatches = ({ generation, tally }: Search): Goal[] =>
   generation.watchedNodes === undefined ? [] : [['no watch received an event', tally.of('watches', 'with events') > 0]];
+
+function goalsOfRedeployment({ cluster: { redeployment }, tally }: Search, { moves }: Abilities): Goal[] {
+  if (redeployment === undefined) return [];
+  const { changes, toleratesRollback, apply } = redeployment;
+  function why(move: Move['do'], need: string): string {
+    if (apply === undefined) return 'the simulator has that only for Linux programs';
+    return moves.includes(move) ? 'search for longer' : `it needs ${need}`;
+  }
+  const ofUpgrade = why('upgrade', 'nodes that survive a kill');
+  const goals: (Goal | false)[] = [
+    changes.includes('upgrade') && [`no upgrade of all nodes (${ofUpgrade})`, tally.of('upgrades', 'of all nodes') > 0],
+    toleratesRollback && [`no rollback (${ofUpgrade})`, tally.of('upgrades', 'rolled back at a node') > 0],
+    changes.includes('newMember') && [
+      `no new member (${why('change-members', 'the hooks `leave` and `join`')})`,
+      tally.of('moves', 'new member') > 0,
+    ],
+  ];
+  return goals.filter((goal) => goal !== false);
+}
 
 const goalsOfHooks = (calls: readonly HookOutcome[]): Goal[] =>
   groupsOf(calls, ({ action }) => action).map((same) => [

@@ -87,6 +87,8 @@ export interface Replicas {
   readonly provesOutageAfter?: Nanos;
   /** The delay of all links under which a majority must still serve. Default: none. */
   readonly toleratedDelay?: Nanos | undefined;
+  /** Whether a second node may be removed while the first is out. Default: false. */
+  readonly takesOverlappingChanges?: boolean;
   /** The nodes that take reads. */
   readonly readers: readonly NodeId[];
   /** Reads the write that was acknowledged last. */

@@ -8,7 +8,7 @@ import { counted } from '../../harness/core/measure/format.ts';
 import { isOk } from '../../harness/core/measure/outcomes.ts';
 import { loadOperations } from '../../harness/core/measure/phases.ts';
 import { milliseconds, seconds } from '../../harness/core/model/define.ts';
-import { hookFault, type StepControls, untestedNote } from '../../harness/core/model/steps.ts';
+import { hookFault, untestedNote } from '../../harness/core/model/steps.ts';
 import {
   coverageNote,
   describeCoverage,
@@ -21,6 +21,7 @@ import { coverageOf, Tally } from './coverage.ts';
 import { createEarlyCheck } from './early-check.ts';
 import type { Generation } from './generation.ts';
 import { burst } from './load.ts';
+import { type SearchControls, withMaintenance } from './maintenance.ts';
 import { createSiteSearch } from './moves/crash-sites.ts';
 import { followLeaders } from './play/leaders.ts';
 import { startLoad } from './play/load.ts';
@@ -35,7 +36,8 @@ import { type RoundSchedule, scheduleRounds } from './schedule.ts';
 const minSuccesses = 100;
 
 /** Plays the rounds of one run, and resolves to a summary of what they covered. */
-export async function runSearch(controls: StepControls, generation: Generation): Promise<string> {
+export async function runSearch(controls: SearchControls, described: Generation): Promise<string> {
+  const generation = withMaintenance(controls, described);
   const { cluster, note, soFar } = controls;
   const { replicas } = generation;
   const search: Search = {
@@ -48,6 +50,7 @@ export async function runSearch(controls: StepControls, generation: Generation):
     watchers: new Watchers(),
     readUntil: new Map(),
     onceRemoved: new Set(),
+    containerChanges: new Map(),
     allServeReads: false,
   };
   const abilities = abilitiesOf(controls, generation);

@@ -5,6 +5,7 @@
  * The methods are asynchronous in every world. In the simulator, only `sleep` advances virtual time.
  */
 
+import type { ContainerChangeName } from '../model/stack/container.ts';
 import type { Stubs } from '../model/stack/stub.ts';
 import type { Call, Evidence, History, Json, JsonObject, Nanos, NodeId, WorldKind } from '../model/types.ts';
 import type { Random } from '../util/random.ts';
@@ -152,6 +153,17 @@ export interface Inspection {
   readonly leads?: { readonly term: number; readonly termless?: boolean };
 }
 
+/** The metric that has the result of `Target.progress`. */
+export const progressMetric = 'progress';
+
+/** Gives the nodes of a service with `upgrade` or `newMember` other containers. */
+export interface Redeployment {
+  readonly changes: readonly ContainerChangeName[];
+  readonly toleratesRollback: boolean;
+  /** The node must be down. It next starts with exactly these changes, and with its data. Absent if this world cannot do that. */
+  apply?(node: NodeId, changes: readonly ContainerChangeName[]): Promise<void>;
+}
+
 /** Reads and changes cluster membership, as an operator would. */
 export interface Administration {
   /** The current members. A requested join or leave counts as completed. */
@@ -249,6 +261,8 @@ export interface Cluster extends ClusterMethods {
   readonly calls?: Calls;
   /** The stubs of outside providers, with the requests that they have received. Only present if the service has any. */
   readonly stubs?: Stubs;
+  /** Only present if the service has `upgrade` or `newMember`. */
+  readonly redeployment?: Redeployment;
   /** Membership changes. Only present if `can` has `membership`. */
   readonly administration?: Administration;
   /** The services that nodes call, and the network in between. Only present in the `process` world. */

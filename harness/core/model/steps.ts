@@ -119,7 +119,7 @@ export interface StepControls {
    *
    * @param thread the operations of one thread at one node use the same client, until one has an unknown outcome
    */
-  send(invocation: Invocation, thread?: number): Promise<Operation & { readonly returnedAt: Nanos }>;
+  send(invocation: Invocation | OpenInvocation, thread?: number): Promise<Operation & { readonly returnedAt: Nanos }>;
   /** Has the client perform an operator's action, such as a snapshot. It is recorded as a fault, so no checker takes it for load. */
   hook(invocation: Invocation & { readonly node: NodeId }): Promise<Completion>;
   /** Polls until `find` returns something. Resolves to undefined after `limit`. */
@@ -130,6 +130,12 @@ export interface StepControls {
   note(name: string, data: Json): void;
   /** Ends the steps without their situation. The run can still fail, but not pass. */
   giveUp(reason: string): never;
+}
+
+/** An operation that stays open, such as a watch. */
+export interface OpenInvocation extends Invocation {
+  /** A contract's client closes it when this resolves. It is not recorded. */
+  readonly until: Promise<unknown>;
 }
 
 export interface InjectedFault {

@@ -8,7 +8,7 @@ import type { Random } from '../util/random.ts';
 import type { Configuration } from './configuration.ts';
 import type { NodeFactory } from './node.ts';
 import type { FailurePattern, Sabotage } from './pattern.ts';
-import type { SystemContainer } from './stack/container.ts';
+import type { ContainerChanges, SystemContainer } from './stack/container.ts';
 import type { Reach } from './stack/discovery.ts';
 import type { DockerRedirect, RedirectOptions } from './stack/docker-calls.ts';
 import type { OwnContainer, OwnFolder } from './stack/own-container.ts';
@@ -209,6 +209,8 @@ export interface System {
   readonly stubs?: readonly ResolvedStub[];
   /** Describes a node's container. Node IDs are also the host names on the private network. */
   container(node: NodeId, nodes: readonly NodeId[], variant: VariantSettings): SystemContainer;
+  /** `defineService` sets this from `upgrade` and `newMember`. */
+  readonly changes?: ContainerChanges;
   /** Supporting containers by host name, such as a database. They receive no faults and must stay up. */
   helpers?(nodes: readonly NodeId[], variant: VariantSettings): Readonly<Record<string, SystemContainer>>;
   /** What the simulator runs in place of a container, by service name. Default: what the container's settings imply. */
@@ -332,6 +334,8 @@ export interface Target {
   prepare?(connection: Connection, workload: string): Promise<void>;
   /** Returns the term if a node's state shows that it considers itself the leader. */
   leads?(state: Json): Observation['leads'];
+  /** Returns how far a node with this state has got in the replicated log. */
+  progress?(state: Json): number | undefined;
   /**
    * Whether a node that lost its data has caught up with the others, given the state of each. Without it, a wiped node
    * counts as missing its data for the rest of the run.

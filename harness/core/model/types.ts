@@ -98,8 +98,6 @@ export interface Invocation {
   readonly node?: NodeId;
   /** A contract's client waits ten times as long as usual for the answer. It is not recorded. Default: false. */
   readonly isPatient?: boolean;
-  /** A contract's client closes a watch when this resolves. It is not recorded. Default: at once. */
-  readonly until?: Promise<unknown>;
 }
 
 /** An invocation together with its completion. */

@@ -88,8 +88,13 @@ export type Move =
   /** The background load ends. */
   | { readonly do: 'silence' }
   | { readonly do: 'hook'; readonly name: string }
-  /** The node is asked to remove another from the group, or to add the removed one again. */
-  | { readonly do: 'change-members' }
+  /**
+   * The node is asked to remove a follower from the group, or to take the removed one a stage further on its way back. With
+   * `leader` it removes that. With `another` it removes a second node, even while the first change is under way.
+   */
+  | { readonly do: 'change-members'; readonly whom?: 'leader' | 'another' }
+  /** The node is stopped, and starts from the next release. With `back`, it returns to the old one. */
+  | { readonly do: 'upgrade'; readonly back: boolean }
   /** The node is stopped, its files are damaged or erased, and it gets time to catch up. */
   | { readonly do: 'damage'; readonly by: string }
   /** A node is held before the least-tried of its file operations, crashed, and started again. */

@@ -34,6 +34,8 @@ export interface ContractService {
   /** Whether other containers or programs run beside `nodes`. */
   hasHelpers?(): boolean;
   readonly hasLeads: boolean;
+  /** Which of `upgrade` and `newMember` it has. Default: none. */
+  readonly changes?: readonly string[];
   readonly http: HttpOptions;
   readonly stubs: readonly ResolvedStub[];
   /** The operations and hooks of its `module`, if it has one. */

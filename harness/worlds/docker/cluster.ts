@@ -91,7 +91,7 @@ export function createCluster(parts: ClusterParts): Cluster {
   const ask = (id: NodeId, body: Json, timeout: Nanos): Promise<Reply> =>
     post(nodeOf(id), '/request', body, timeout / 1e6);
 
-  const { faults, restart, syncDisks, tearWrite } = processFaults(parts, injector, inspect, active, limits);
+  const { faults, ...ofProcesses } = processFaults(parts, injector, inspect, active, limits);
   const lossRandom = createRandom(parts.recorder.header.seed).split('lost answers');
   const table: FaultTable = {
     ...faults,
@@ -142,9 +142,7 @@ export function createCluster(parts: ClusterParts): Cluster {
     ...caughtUp(target, ids, (id) => inspect(id)),
     inject,
     ...methodsOf(inject),
-    restart,
-    syncDisks,
-    tearWrite,
+    ...ofProcesses,
     ...traps,
     activities: activitiesOf({ line: parts.lines, ...(can.has('crash-point') && { file: files }) }),
     ...(membership === undefined

@@ -64,7 +64,7 @@ export const definition: ContractDefinition<Promises> = {
       returns: z.preprocess((list) => list ?? [], z.array(z.number())).describe('the numbers that were appended'),
     },
   },
-  hooks: { leave: {}, join: {}, transfer: {}, snapshot: {}, maintain: {} },
+  hooks: { leave: {}, addLearner: {}, join: {}, transfer: {}, snapshot: {}, maintain: { mayBeSeveral: true } },
   timeout: ({ electionTimeout }) => Math.max(seconds(1), electionTimeout),
   validate,
   model,
@@ -119,7 +119,13 @@ function validate(given: Given<Promises>): void {
       nodes.length < 3 ? 'Set `nodes: 3`, or list the members in `nodes`.' : 'List all members in `clientNodes`.',
     );
   }
-  for (const [one, other] of Object.entries({ append: 'list', list: 'append', leave: 'join', join: 'leave' })) {
+  for (const [one, other] of Object.entries({
+    append: 'list',
+    list: 'append',
+    leave: 'join',
+    join: 'leave',
+    addLearner: 'join',
+  })) {
     if (has(one) && !has(other)) throw mistake(`\`consensus\` has \`${one}\`, but no \`${other}\`.`, 'Add it too.');
   }
 }

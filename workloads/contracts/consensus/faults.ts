@@ -103,7 +103,7 @@ function membershipChoices(group: Group, transfers: Transfers): FaultChoice[] {
       },
     };
   }
-  return group.has('leave') ? [{ kind: 'membership', inject }] : [];
+  return group.has('leave') && group.rejoinsAtOnce ? [{ kind: 'membership', inject }] : [];
 }
 
 /** What the search and the replay of an old run have in common. */
@@ -134,7 +134,7 @@ export function faultsAndHooks(
       electsLeader: true,
       servesWithin: 4 * promises.electionTimeout,
       writeAt: (nodes) => nodes.map(group.write),
-      hooks: ['transfer', 'snapshot', 'maintain', 'leave', 'join'].filter(group.has),
+      hooks: ['transfer', 'snapshot', 'maintain', 'leave', 'addLearner', 'join'].filter(group.has),
       nodes: () => clientNodes,
       crashes: () => survivedCrashes(promises),
       readers: clientNodes,

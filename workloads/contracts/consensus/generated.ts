@@ -60,6 +60,7 @@ async function steps(group: Group, given: Given<Promises>): Promise<string> {
     replicas: {
       ...common.replicas,
       provesOutageAfter: outageMargin * longestOutage(given),
+      takesOverlappingChanges: true,
       toleratedDelay: given.promises.toleratedDelay,
     },
   });

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import type { NodeId } from '#harness/core/model/types';
 import type { HttpClient } from '#harness/service/http-client';
-import type { ContractCall, WithHooks, WithSession } from '../parts/client.ts';
+import type { ContractCall, MaintenanceHooks, WithHooks, WithSession } from '../parts/client.ts';
 import { minorityPromises, type WithReplicas } from '../parts/minority.ts';
 import { diskPromises, duration, flag, type Stated, survives, type WithDisk } from '../parts/promises.ts';
 import type { VersionedValue } from '../parts/rows/versions.ts';
@@ -32,16 +32,18 @@ interface ConsensusClient extends WithSession {
 }
 
 interface ConsensusHooks {
-  /** Asks the leader to remove the node `input`, and resolves when that is committed. */
+  /** Asks the leader to remove the node `input`, which may be the leader itself. Resolves when that is committed, also if the node is no member. */
   leave?(call: ContractCall<NodeId>): Promise<unknown>;
-  /** Asks the leader to add the node `input` again. It still has its data. */
+  /** Asks the leader to add the removed node `input` without a vote. `join` then gives it one, and may fail until the node has caught up. Only `generated` calls it. */
+  addLearner?(call: ContractCall<NodeId>): Promise<unknown>;
+  /** Asks the leader to add the node `input` again. It still has its data, unless the service has `newMember`. */
   join?(call: ContractCall<NodeId>): Promise<unknown>;
   /** Asks the leader to hand over to the node `input`, or to any other. */
   transfer?(call: ContractCall<NodeId>): Promise<unknown>;
   /** Makes `node` take a snapshot and discard the log before it, and resolves when that is done. It is also called at random, and may then fail. */
   snapshot?(call: ContractCall): Promise<unknown>;
-  /** Runs maintenance at `node` that changes no value, such as a defragmentation. `generated` calls it at random, and it may fail. */
-  maintain?(call: ContractCall): Promise<unknown>;
+  /** Runs maintenance at `node` that changes no value, such as a defragmentation or the granting of a permission. Give one function, or several by name. `generated` calls each at random, and it may fail. */
+  maintain?: MaintenanceHooks[string] | MaintenanceHooks;
 }
 
 const fields = {

@@ -80,7 +80,7 @@ export const definition: ContractDefinition<Promises> = {
     range: { isRead: true, isOptional: true, returns: keys },
     watch: watchRule(z.union([z.number(), storedText])),
   },
-  hooks: { rebuild: {}, compact: {} },
+  hooks: { rebuild: {}, compact: {}, maintain: { mayBeSeveral: true } },
   timeout: () => seconds(3),
   validate,
   model,

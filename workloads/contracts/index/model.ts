@@ -86,7 +86,7 @@ export const indexLag = (promises: Promises, recovery: Nanos): Checker =>
     unit: 'time',
     anomaly: 'stale-index',
     measure(history) {
-      const crashes = injected(history, 'kill', 'power', 'torn-write', 'disk-slow');
+      const crashes = injected(history, 'kill', 'power', 'torn-write', 'stop', 'disk-slow');
       const rebuilds = promises.searchableDuringRebuild ? [] : rebuildsIn(history);
       const pauses = [...rebuilds, ...crashes.map(({ from, until }) => ({ from, until: until + recovery }))];
       const pausedUntil = runningMax(

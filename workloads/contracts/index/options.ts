@@ -1,7 +1,7 @@
 /** What a user says about a table with a secondary index. */
 import { z } from 'zod';
 import type { HttpClient } from '#harness/service/http-client';
-import type { ContractCall, WithHooks, WithSession } from '../parts/client.ts';
+import type { ContractCall, MaintenanceHooks, WithHooks, WithSession } from '../parts/client.ts';
 import { diskPromises, durationOrNone, flag, type Stated, survives, type WithDisk } from '../parts/promises.ts';
 import type { WatchCall } from '../parts/watches/operation.ts';
 
@@ -44,6 +44,8 @@ interface IndexHooks {
   rebuild?(call: ContractCall): Promise<unknown>;
   /** Compacts a key-value store, and returns when that is complete. This is another name for `rebuild`, so give only one of them. */
   compact?(call: ContractCall): Promise<unknown>;
+  /** Administration that changes no value, by name, such as the granting of a permission. `generated` calls each at random, and it may fail. */
+  maintain?: MaintenanceHooks[string] | MaintenanceHooks;
 }
 
 const fields = {

@@ -54,7 +54,7 @@ export const definition: ContractDefinition<Promises> = {
         .describe("a list of `{ offset, value }` with whole numbers as offsets, or 'expired'"),
     },
   },
-  hooks: { trim: {}, leave: {}, join: {} },
+  hooks: { trim: {}, leave: {}, join: {}, maintain: { mayBeSeveral: true } },
   timeout: () => seconds(3),
   validate,
   model,

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import type { NodeId } from '#harness/core/model/types';
 import type { HttpClient } from '#harness/service/http-client';
-import type { ContractCall, WithHooks, WithSession } from '../parts/client.ts';
+import type { ContractCall, MaintenanceHooks, WithHooks, WithSession } from '../parts/client.ts';
 import { minorityPromises, type WithReplicas } from '../parts/minority.ts';
 import { count, diskPromises, duration, flag, oneOf, type Stated, survives, type WithDisk } from '../parts/promises.ts';
 
@@ -25,6 +25,8 @@ interface LogHooks {
   leave?(call: ContractCall<NodeId>): Promise<unknown>;
   /** Asks `node` to add `input` again, which still has its data. It must also succeed if that is a member, because a `leave` may have failed. */
   join?(call: ContractCall<NodeId>): Promise<unknown>;
+  /** Administration that changes no value, by name, such as the granting of a permission. `generated` calls each at random, and it may fail. */
+  maintain?: MaintenanceHooks[string] | MaintenanceHooks;
 }
 
 const fields = {

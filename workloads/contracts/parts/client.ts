@@ -45,6 +45,9 @@ export interface WithHooks<Hooks> {
   readonly hookTimeout?: DurationText;
 }
 
+/** Administration that changes no value, by name: a compaction, a defragmentation, the granting of a permission. */
+export type MaintenanceHooks = Readonly<Record<string, (call: ContractCall) => Promise<unknown>>>;
+
 /** An operation or a hook, as the user wrote it. */
 export interface UserFunction extends FunctionRule {
   readonly isHook: boolean;

@@ -8,6 +8,7 @@ import { defined } from '#harness/core/util/defined';
 import type { Contract, ContractTests } from '#harness/service/contracts/contract';
 import type { HttpClient } from '#harness/service/http-client';
 import { type HttpOptions, sessionOptions } from '#harness/service/http-session';
+import { isObject } from '#harness/service/json';
 import { mistake, preview, refuseUnknownKeys } from '#harness/service/mistakes';
 import { scenarioOf } from './assembly/scenario.ts';
 import { storeOf } from './assembly/store.ts';
@@ -60,7 +61,8 @@ export function contractOf<Promises extends Readonly<Record<string, unknown>>>(
       const http: HttpOptions = { timeoutMs: definition.timeout(promises) / 1e6, ...service.http, ...httpOptions };
       const settings = sessionOptions('`http`', http);
       const has = (name: string): boolean => functions.has(name);
-      const given = { promises, service, has, hookTimeout, timeout: milliseconds(settings.timeoutMs) };
+      const maintenance = [...functions].filter(([, rule]) => rule.mayBeSeveral).map(([name]) => name);
+      const given = { promises, service, has, maintenance, hookTimeout, timeout: milliseconds(settings.timeoutMs) };
       definition.validate?.(given, functionName);
       const hasOwnTimeout = (httpOptions.timeoutMs ?? service.http?.timeoutMs) !== undefined;
       const simulatedWait = hasOwnTimeout ? 0 : (definition.simulatedWait?.(service) ?? 0);
@@ -107,6 +109,10 @@ function functionsOf(
   return Object.entries(rules).flatMap(([name, rule]) => {
     const perform: unknown = Reflect.get(given, name);
     if (typeof perform === 'function') return [[name, { ...rule, isHook, perform: perform.bind(given) }] as const];
+    if (rule.mayBeSeveral && isObject(perform) && Object.keys(perform).length > 0) {
+      const named = Object.fromEntries(Object.entries(perform).map(([key, one]) => [`${name}.${key}`, one ?? null]));
+      return functionsOf(owner, field, named, Object.fromEntries(Object.keys(named).map((key) => [key, rule])));
+    }
     if (perform === undefined && (isHook || rule.isOptional)) return [];
     throw mistake(
       `${owner} needs a function as \`${field}.${name}\`${perform === undefined ? '' : `, not ${preview(perform)}`}.`,

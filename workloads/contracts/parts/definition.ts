@@ -76,6 +76,8 @@ export interface FunctionRule {
   readonly isRead?: true;
   /** It stays open, and passes events to `emit`. `returns` describes the list of all of them. */
   readonly isStream?: true;
+  /** A hook that may also be given as functions by name. The search calls each of those as `hook.name`. */
+  readonly mayBeSeveral?: true;
   /** Hooks always are. */
   readonly isOptional?: true;
 }
@@ -98,6 +100,8 @@ export interface Given<Promises> {
   readonly timeout: Nanos;
   /** The longest time that a hook takes. */
   readonly hookTimeout: Nanos;
+  /** The hook `maintain`, or the hooks that the user has named under it. Default: none. */
+  readonly maintenance?: readonly string[];
   /** Whether the user has written this operation or hook. */
   has(name: string): boolean;
 }

@@ -3,10 +3,12 @@
 import { seconds } from '#harness/core/model/define';
 import { runsWith } from '#harness/core/model/revision';
 import type { StepControls } from '#harness/core/model/steps';
+import { defined } from '#harness/core/util/defined';
+import { nemesesOfChanges } from '../../search/faults.ts';
 import type { Generation } from '../../search/generation.ts';
 import { runSearch } from '../../search/search.ts';
 import { replayOldRun } from '../old-runs/episodes.ts';
-import type { PatternDefinition, ScenarioDefinition } from './definition.ts';
+import type { PatternDefinition, Plan, ScenarioDefinition } from './definition.ts';
 
 export type CheckablePattern<Promises> = Exclude<PatternDefinition<Promises>, { readonly notCheckable: string }>;
 
@@ -36,8 +38,10 @@ export const generatedPattern = <Promises>(
       plan(given) {
         const plan = scenario.plan(given);
         // Every search loses answers.
-        const nemeses = [...new Set([...(plan.nemeses ?? []), 'reset'])];
-        return { ...plan, nemeses, duration: defaultDuration, isOpenEnded: true, hasEpisodes: true };
+        const nemeses = [...new Set([...(plan.nemeses ?? []), 'reset', ...nemesesOfChanges(given.service.changes)])];
+        const steps: Plan['steps'] = (controls) =>
+          plan.steps({ ...controls, ...defined({ maintenance: given.maintenance }) });
+        return { ...plan, steps, nemeses, duration: defaultDuration, isOpenEnded: true, hasEpisodes: true };
       },
     },
   ],

@@ -1,4 +1,5 @@
 /** Calls an operation that stays open, and hands over events until it is closed or breaks. */
+import type { OpenInvocation } from '#harness/core/model/steps';
 import type { Completion, Invocation } from '#harness/core/model/types';
 import { errorOf } from './history.ts';
 
@@ -14,7 +15,7 @@ interface Stream {
  * @param complete checks the shape of the events
  */
 export async function performStream(
-  { until }: Invocation,
+  { until }: Invocation & Partial<OpenInvocation>,
   open: (stream: Stream) => Promise<Completion>,
   complete: (events: unknown[]) => Completion,
 ): Promise<Completion> {

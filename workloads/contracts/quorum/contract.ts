@@ -59,7 +59,7 @@ export const definition: ContractDefinition<Promises> = {
     add: { isOptional: true },
     members: { isRead: true, isOptional: true, returns: members },
   },
-  hooks: { repair: {}, leave: {}, join: {} },
+  hooks: { repair: {}, leave: {}, join: {}, maintain: { mayBeSeveral: true } },
   timeout: () => seconds(3),
   validate,
   model,

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import type { NodeId } from '#harness/core/model/types';
 import type { HttpClient } from '#harness/service/http-client';
-import type { ContractCall, WithHooks, WithSession } from '../parts/client.ts';
+import type { ContractCall, MaintenanceHooks, WithHooks, WithSession } from '../parts/client.ts';
 import type { Given } from '../parts/definition.ts';
 import { minorityPromises, type WithReplicas } from '../parts/minority.ts';
 import {
@@ -49,6 +49,8 @@ interface QuorumHooks {
   leave?(call: ContractCall<NodeId>): Promise<unknown>;
   /** Asks `node` to add `input` again, which still has its data. It must also succeed if that is a member, because a `leave` may have failed. */
   join?(call: ContractCall<NodeId>): Promise<unknown>;
+  /** Administration that changes no value, by name, such as the granting of a permission. `generated` calls each at random, and it may fail. */
+  maintain?: MaintenanceHooks[string] | MaintenanceHooks;
 }
 
 const fields = {

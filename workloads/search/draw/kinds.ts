@@ -17,6 +17,8 @@ export interface RoundKind {
   readonly hookShare: number;
   /** Its endings, if the nodes elect a leader. */
   readonly endings: readonly Ending[];
+  /** In a trial, it follows up to this many rounds of other kinds, because it is about what they leave behind. Default: 0. */
+  readonly earlierRounds?: number;
   isPossible(abilities: Abilities): boolean;
   /** @param turn counts the rounds of this kind, from a random start */
   draw(swarm: Swarm, turn: number): Draft[];
@@ -215,6 +217,62 @@ const lostAnswers: RoundKind = {
   },
 };
 
+/** A node leaves the group and returns, while a leader is lost or another change is under way. */
+const changesOfMembers: RoundKind = {
+  name: 'changes of members',
+  weight: 3,
+  trials: { weight: 16, rounds: 1 },
+  rates: [0, 0, 0.1, 0.4],
+  hookShare: 0.3,
+  endings: ['read', 'each-leads', 'each-leaves'],
+  isPossible: ({ moves }) => moves.includes('change-members') && moves.includes('leave'),
+  draw(swarm) {
+    const { random, upTo, nemesis } = swarm;
+    const change = (whom?: 'leader' | 'another'): Move => ({ do: 'change-members', ...(whom && { whom }) });
+    const leave = (delayMs: number): Draft =>
+      after(delayMs, random.pick<Role>(['leader', 'follower']), { do: 'leave', by: nemesis(), othersReturn: true });
+    return [
+      ...sometimes(swarm, 0.3, slowLinks(swarm)),
+      ...sometimes(swarm, 0.4, leave(0)),
+      onceServed(upTo(1), 'leader', change(random.chance(0.35) ? 'leader' : undefined)),
+      ...sometimes(swarm, 0.2, after(upTo(0.1), random.pick<Role>(['leader', 'follower']), change('another'))),
+      ...sometimes(swarm, 0.5, leave(upTo(0.1))),
+      ...repeat(random.int(0, 2), () => [
+        ...sometimes(swarm, 0.5, ...swarm.anySteps()),
+        onceServed(upTo(4), 'leader', change()),
+        ...sometimes(swarm, 0.3, leave(upTo(0.1))),
+      ]),
+    ];
+  },
+};
+
+/** One node after another gets the next release, with faults while the releases are mixed. Sometimes they go back instead. */
+const rollingUpgrades: RoundKind = {
+  name: 'rolling upgrades',
+  weight: 2,
+  trials: { weight: 24, rounds: 1 },
+  earlierRounds: 3,
+  rates: [0.1, 0.4, 1],
+  hookShare: 0.5,
+  endings: ['each-leads', 'each-leaves'],
+  isPossible: ({ moves }) => moves.includes('upgrade'),
+  draw(swarm) {
+    const { abilities, random, upTo } = swarm;
+    const { upgradedNodes, toleratesRollback, moves } = abilities;
+    const role = random.pick<Role>(['follower', 'leader', 'any']);
+    const faultShare = moves.includes('leave') ? random.pick([0, 0.5, 1]) : 0;
+    const roll = (count: number, back: boolean): Draft[] =>
+      repeat(count, () => [
+        onceServed(upTo(2), role, { do: 'upgrade', back }),
+        ...sometimes(swarm, faultShare, ...swarm.anySteps(), onceServed(0, 'all', { do: 'return' })),
+      ]);
+    if (!toleratesRollback || random.chance(0.6))
+      return [...roll(upgradedNodes, false), { ...silence, delayMs: upTo(4) }];
+    const count = random.int(1, Math.max(1, upgradedNodes - 1));
+    return [...roll(count, false), ...roll(count, true)];
+  },
+};
+
 /** All kinds, in the order in which a long run first plays them. A single fault is the easiest to understand. */
 export const roundKinds = [
   singleFaults,
@@ -226,6 +284,8 @@ export const roundKinds = [
   damagedReplicas,
   longOutages,
   lostAnswers,
+  changesOfMembers,
+  rollingUpgrades,
 ];
 
 const itemAt = <Item>(items: readonly Item[], turn: number): Item => items[turn % items.length] as Item;

@@ -18,6 +18,8 @@ const least: Abilities = {
   electsLeader: false,
   crashes: [],
   damages: [],
+  upgradedNodes: 0,
+  toleratesRollback: false,
   hooks: [],
 };
 const most: Abilities = {

@@ -56,7 +56,11 @@ export function drawTrial(abilities: Abilities, random: Random, burstMs: number)
     return [drawBurst(abilities, random, burstMs), ...rounds];
   }
   const kind = random.pick(kinds);
-  return Array.from({ length: kind.trials.rounds }, () => drawRound(kind));
+  const others = kinds.filter((other) => other !== kind);
+  const length = kind.earlierRounds === undefined || others.length === 0 ? 0 : random.int(0, kind.earlierRounds);
+  // Each kind has the same chance, since the rare ones leave the most behind.
+  const earlier = Array.from({ length }, () => drawRound(random.pick([...new Set(others)])));
+  return [...earlier, ...Array.from({ length: kind.trials.rounds }, () => drawRound(kind))];
 }
 
 function createDrawer(given: Abilities, random: Random): (kind: RoundKind) => Round {

@@ -22,7 +22,7 @@ export async function damage(context: MoveContext, { by }: MoveOf<'damage'>): Pr
   const { round, search, random, tell } = context;
   const { replicas } = search.generation;
   await round.disruptions.settle();
-  const areAllWell = round.disruptions.active.length === 0 && round.removal === undefined;
+  const areAllWell = round.disruptions.active.length === 0 && round.removals.length === 0;
   if (!replicas?.damages?.includes(by) || !areAllWell) return;
   const target = search.damaged ?? chooseTarget(context, replicas);
   const name = nameOf(search, [target]);

@@ -1,72 +1,156 @@
-/** Changes of membership. At most one node is out at a time, and it is back at the end of its round. */
+/**
+ * Changes of membership. A node is removed, and is back at the end of its round. With the hook `addLearner` it returns in two
+ * stages, and with the service's `newMember` on an empty disk.
+ */
 
 import type { NodeId } from '#harness/core/model/types';
 import { stepNote } from '#harness/core/search/round';
-import { type MoveContext, type RoundState, replicaNodes, without } from '../play/state.ts';
+import { catchUpTimeout } from '../generation.ts';
+import { awaitStableLeader } from '../play/endings/settle.ts';
+import {
+  type MoveContext,
+  type MoveOf,
+  type Removal,
+  type RoundState,
+  removedNodes,
+  replicaNodes,
+  type Search,
+  without,
+} from '../play/state.ts';
 import { nameOf } from '../play/words.ts';
 import { awaitWrite } from '../play/writes/await-write.ts';
+import { makeNewMember, returnsEmpty } from './redeploy.ts';
 
-const membership = 'membership';
 const joinAttempts = 3;
 
-export function changeMembers(context: MoveContext): void {
-  const {
-    round,
-    search,
-    nodes: [node],
-    random,
-    tell,
-  } = context;
-  const { removal, openHooks } = round;
-  if (node === undefined || !search.generation.replicas?.hooks?.includes('leave') || openHooks.has(membership)) return;
-  // A second change could overtake one whose outcome is unknown.
-  if (removal !== undefined && (!removal.isCertain || removal.node === node)) return;
+const hasHook = ({ generation }: Search, name: string): boolean => generation.replicas?.hooks?.includes(name) === true;
+
+const mayKill = ({ generation }: Search): boolean => generation.replicas?.crashes().includes('kill') === true;
+
+/** Asks the step's node to remove another, or to take the removed one a stage further. */
+export function changeMembers(context: MoveContext, { whom }: MoveOf<'change-members'>): void {
+  const { round, search, random, tell } = context;
+  const [asked] = context.nodes;
+  const [removal, second] = round.removals;
+  if (asked === undefined || !hasHook(search, 'leave') || removal?.node === asked) return;
   const all = replicaNodes(search);
-  const other = removal?.node ?? random.pick(without(all, [node, search.leaders.among(all)]));
-  tell(`${nameOf(search, [node])} is asked to ${removal === undefined ? `remove ${other}` : `add ${other} again`}`);
-  openHooks.add(membership);
-  const change = removal === undefined ? remove(round, node, other) : add(round, node, other);
-  round.load.track(change.finally(() => openHooks.delete(membership)));
-}
-
-async function remove(round: RoundState, node: NodeId, leaver: NodeId): Promise<void> {
-  round.removal = { node: leaver, isCertain: false };
-  round.search.onceRemoved.add(leaver);
-  const { type } = await round.search.hook({ action: 'leave', node, input: leaver });
-  round.removal = { node: leaver, isCertain: type === 'ok' };
-}
-
-async function add(round: RoundState, node: NodeId, joiner: NodeId): Promise<void> {
-  await round.search.cluster.restart([joiner]);
-  const { type } = await round.search.hook({ action: 'join', node, input: joiner });
-  if (type === 'ok') round.removal = undefined;
-  if (type === 'info') round.removal = { node: joiner, isCertain: false };
-}
-
-/**
- * Adds the node that may have been removed again, by asking the leader or else a member that serves. Resolves to
- * whether the membership is complete.
- */
-export async function rejoin(round: RoundState): Promise<boolean> {
-  const { search } = round;
-  for (let attempt = 0; round.removal !== undefined && attempt < joinAttempts; attempt++) {
-    const joiner = round.removal.node;
-    if (attempt > 0) await search.sleep(search.generation.reactsWithin);
-    const write = await awaitWrite(round);
-    const all = replicaNodes(search);
-    const members = without(all, [joiner]);
-    // A node that is out may still pass requests on.
-    const serving = members.find((node) => node === write?.node) ?? members[attempt % members.length];
-    const asked = search.leaders.among(all) ?? serving;
-    if (asked === undefined) break;
-    search.note(stepNote, `Now ${nameOf(search, [asked])} is asked to add ${joiner} again.`);
-    await add(round, asked, joiner);
+  const leader = search.leaders.among(all);
+  const overlaps = whom === 'another' && second === undefined && search.generation.replicas?.takesOverlappingChanges;
+  if (removal === undefined || overlaps) {
+    const others = without(all, [asked, removal === undefined ? leader : removal.node]);
+    const leaver = (whom === 'leader' && mayKill(search) ? leader : undefined) ?? random.pick(others);
+    tell(`${nameOf(search, [asked])} is asked to remove ${leaver === asked ? 'itself' : leaver}`);
+    const begun: Removal = {
+      node: leaver,
+      isCertain: false,
+      needsRestart: whom !== undefined && leaver === leader && mayKill(search),
+    };
+    round.removals.push(begun);
+    search.onceRemoved.add(leaver);
+    inBackground(round, begun, remove(search, asked, begun));
+  } else if (mayAdvance(round, removal) && second?.node !== asked) {
+    tell(`${nameOf(search, [asked])} is asked to ${describeStage(search, removal)}`);
+    inBackground(round, removal, advance(round, asked, removal));
   }
-  return round.removal === undefined;
 }
 
-/** Like `rejoin`, but the run gives up if the node stays out. */
+function inBackground(round: RoundState, removal: Removal, change: Promise<void>): void {
+  removal.isChanging = true;
+  round.load.track(change.finally(() => (removal.isChanging = false)));
+}
+
+function mayAdvance({ search, disruptions }: RoundState, removal: Removal): boolean {
+  // A second request about the same node could overtake one whose outcome is unknown.
+  if (removal.isChanging || !removal.isCertain) return false;
+  if (removal.isLearner) return true;
+  if (!returnsEmpty(search)) return !removal.needsRestart || disruptions.at(removal.node).length === 0;
+  // A new member may exit if it reaches no other. That is allowed only until it has its vote.
+  return (hasHook(search, 'addLearner') ? disruptions.at(removal.node) : disruptions.active).length === 0;
+}
+
+function describeStage(search: Search, { node, isLearner, needsRestart }: Removal): string {
+  if (isLearner) return `give ${node} its vote`;
+  const how = returnsEmpty(search)
+    ? 'as a new member with an empty disk'
+    : `again${needsRestart ? ' after a restart' : ''}`;
+  return `add ${node} ${how}${hasHook(search, 'addLearner') ? ', without a vote' : ''}`;
+}
+
+async function remove(search: Search, asked: NodeId, removal: Removal): Promise<void> {
+  const { type } = await search.hook({ action: 'leave', node: asked, input: removal.node });
+  removal.isCertain = type === 'ok';
+}
+
+async function advance(round: RoundState, asked: NodeId, removal: Removal): Promise<void> {
+  const { search } = round;
+  const { node, isLearner = false } = removal;
+  if (returnsEmpty(search) && !isLearner) removal.down ??= await makeNewMember(search, node);
+  else if (removal.needsRestart) await (await search.inject('kill', { target: node })).heal();
+  else await search.cluster.restart([node]);
+  removal.needsRestart = false;
+  const action = hasHook(search, 'addLearner') && !isLearner ? 'addLearner' : 'join';
+  const { type } = await search.hook({ action, node: asked, input: node });
+  if (type === 'info' && action === 'join') removal.isCertain = false;
+  if (type !== 'ok') return;
+  if (removal.down !== undefined) await removal.down.heal();
+  removal.down = undefined;
+  if (action === 'addLearner') removal.isLearner = true;
+  else round.removals.splice(round.removals.indexOf(removal), 1);
+}
+
+/** Only a node that is surely out may lose its disk, or become a learner. */
+export const mustLeaveFirst = (search: Search, { isCertain, isLearner }: Removal): boolean =>
+  !isCertain && !isLearner && (returnsEmpty(search) || hasHook(search, 'addLearner'));
+
+/** Adds the nodes that may have been removed again. Resolves to whether the membership is complete. */
+export async function rejoin(round: RoundState): Promise<boolean> {
+  const haveOverlapped = round.removals.length > 1;
+  for (const removal of [...round.removals]) await bringBack(round, removal, haveOverlapped);
+  return round.removals.length === 0;
+}
+
+/** Like `rejoin`, but the run gives up if a node stays out. */
 export async function requireAllMembers(round: RoundState): Promise<void> {
   const isComplete = await rejoin(round);
-  if (!isComplete) round.search.giveUp(`the hook \`join\` did not add ${round.removal?.node} again`);
+  if (isComplete) return;
+  const [{ node, isLearner }] = round.removals as [Removal];
+  const hook = hasHook(round.search, 'addLearner') && !isLearner ? 'addLearner' : 'join';
+  round.search.giveUp(`the hook \`${hook}\` did not add ${node} again`);
+}
+
+async function bringBack(round: RoundState, removal: Removal, hasOverlapped: boolean): Promise<void> {
+  const { search } = round;
+  const { reactsWithin } = search.generation;
+  // A learner gets its vote only when it has caught up.
+  const deadline = search.now() + (hasHook(search, 'addLearner') ? catchUpTimeout(reactsWithin) : 0);
+  for (
+    let attempt = 0;
+    round.removals.includes(removal) && (attempt < joinAttempts || search.now() < deadline);
+    attempt++
+  ) {
+    if (attempt > 0) await search.sleep(reactsWithin);
+    if (removal.isLearner) await awaitStableLeader(round, search.now() - reactsWithin);
+    const asked = await memberToAsk(round, attempt);
+    if (asked === undefined) return;
+    // A service may refuse to add a member twice.
+    const mayBeMember = hasOverlapped && attempt > 0 && !removal.isCertain && !removal.isLearner;
+    if (mustLeaveFirst(search, removal) || mayBeMember) {
+      search.note(stepNote, `Now ${nameOf(search, [asked])} is asked again to remove ${removal.node}.`);
+      removal.needsRestart ||= asked === removal.node && mayKill(search);
+      await remove(search, asked, removal);
+      if (!removal.isCertain || asked === removal.node) continue;
+    }
+    search.note(stepNote, `Now ${nameOf(search, [asked])} is asked to ${describeStage(search, removal)}.`);
+    await advance(round, asked, removal);
+  }
+}
+
+/** The leader, or else a member that serves. */
+async function memberToAsk(round: RoundState, attempt: number): Promise<NodeId | undefined> {
+  const write = await awaitWrite(round);
+  const all = replicaNodes(round.search);
+  const members = without(all, removedNodes(round));
+  // A node that is out may still pass requests on.
+  const serving = members.find((node) => node === write?.node) ?? members[attempt % members.length];
+  return round.search.leaders.among(all) ?? serving;
 }

@@ -78,7 +78,7 @@ export async function restartWithout(context: MoveContext, move: MoveOf<'restart
 export const cutOff = (round: RoundState, side: readonly NodeId[]): Promise<Disruption[]> =>
   beginOutage(round, side, 'partition', { side });
 
-async function takeAway(round: RoundState, nodes: readonly NodeId[], by: string): Promise<Disruption[]> {
+export async function takeAway(round: RoundState, nodes: readonly NodeId[], by: string): Promise<Disruption[]> {
   const outages = await Promise.all(nodes.map((node) => beginOutage(round, [node], by, aimedAt(by, node))));
   return outages.flat();
 }
@@ -113,7 +113,7 @@ function readBeforeCatchUp({ search, load }: RoundState, nodes: readonly NodeId[
  * Heals the given disruptions. If others remain, it waits at most twice `reactsWithin`, because a node may not become
  * ready without a majority.
  */
-async function endDisruptions(round: RoundState, ending: readonly Disruption[]): Promise<void> {
+export async function endDisruptions(round: RoundState, ending: readonly Disruption[]): Promise<void> {
   const { search, disruptions, load } = round;
   const healing = disruptions.end(ending);
   if (disruptions.active.length === 0) return healing;
@@ -121,10 +121,11 @@ async function endDisruptions(round: RoundState, ending: readonly Disruption[]):
   await Promise.race([healing, search.sleep(2 * search.generation.reactsWithin)]);
 }
 
-const isCrash = (nemesis: string): boolean => nemesis === 'kill' || nemesis === 'power';
+const isCrash = (nemesis: string): boolean => ['kill', 'power', 'stop'].includes(nemesis);
 
 /** Whether the nemesis can take the node away now. A process takes only one pause or crash at a time. */
-function canLeave({ disruptions }: RoundState, node: NodeId, by: string): boolean {
+export function canLeave({ disruptions, removals }: RoundState, node: NodeId, by: string): boolean {
+  if (removals.some((removal) => removal.node === node && removal.down !== undefined)) return false;
   if (by === 'partition')
     return !disruptions.away.includes(node) && !disruptions.at(node).some(({ nemesis }) => isCrash(nemesis));
   return disruptions.at(node).every(({ nemesis }) => nemesis !== 'pause' && !isCrash(nemesis));

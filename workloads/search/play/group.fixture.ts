@@ -1,7 +1,15 @@
 /** A group of three with a leader, as the player sees it. Its time passes only in `sleep`. */
 import { historyOf } from '#checkers/lib/history.fixture';
 import { seconds } from '#harness/core/model/define';
-import type { Nanos, NodeId, Operation } from '#harness/core/model/types';
+import { currentRevision } from '#harness/core/model/revision';
+import {
+  type Json,
+  type Nanos,
+  type NodeEvent,
+  type NodeId,
+  type Operation,
+  unknownNode,
+} from '#harness/core/model/types';
 import { createRandom } from '#harness/core/util/random';
 import { Tally } from '../coverage.ts';
 import type { Replicas } from '../generation.ts';
@@ -17,16 +25,23 @@ export interface Flaws {
   /** It is no member until the hook `join` is called. */
   readonly removed?: NodeId;
   readonly namesNoLeader?: boolean;
+  /** A removed node returns with an empty disk, and as a learner. */
+  readonly hasNewMembers?: boolean;
+  /** A hook that gets no answer. */
+  readonly unanswered?: string;
+  progressOf?(node: NodeId, now: Nanos): number;
 }
 
 export interface FakeGroup {
   readonly round: RoundState;
   readonly aftermath: Aftermath;
-  /** The audits, partitions and joins, in order. */
+  /** The audits, faults and changes of members, in order. */
   readonly events: string[];
 }
 
-export function fakeGroup({ stuck, removed, namesNoLeader = false }: Flaws = {}): FakeGroup {
+export function fakeGroup(flaws: Flaws = {}): FakeGroup {
+  const { stuck, removed, namesNoLeader = false, hasNewMembers = false, unanswered, progressOf } = flaws;
+  const notes: NodeEvent[] = [];
   const events: string[] = [];
   const away = new Set([stuck, removed]);
   let preferred = 'n1';
@@ -42,12 +57,13 @@ export function fakeGroup({ stuck, removed, namesNoLeader = false }: Flaws = {})
     ({ node, completion: { type: node === leader() ? 'ok' : 'fail' } }) as Operation;
   const replicas: Replicas = {
     nodes: () => nodes,
-    crashes: () => [],
+    crashes: () => ['kill'],
     electsLeader: true,
+    takesOverlappingChanges: true,
     servesWithin: seconds(4),
     provesOutageAfter: seconds(30),
     readers: nodes,
-    hooks: ['transfer', 'leave', 'join'],
+    hooks: ['transfer', 'leave', 'join', ...(hasNewMembers ? ['addLearner'] : [])],
     writeAt: (asked) => asked.map(answerOf),
     readNewest: answerOf,
     async audit(read) {
@@ -55,16 +71,40 @@ export function fakeGroup({ stuck, removed, namesNoLeader = false }: Flaws = {})
       return [];
     },
   };
+  const record = async (event: string): Promise<void> => void events.push(event);
+  const redeployment = {
+    changes: ['newMember'],
+    apply: (node: NodeId, changes: string[]) => record(`${node} as ${changes}`),
+  };
+  const cluster = {
+    world: 'sim',
+    nodes,
+    restart: async () => undefined,
+    inspect: async (node: NodeId) => ({ metrics: { progress: progressOf?.(node, time) } }),
+    async inject({ kind, nodes: hit }: { kind: string; nodes: NodeId[] }) {
+      events.push(`${kind} ${hit}`);
+      return { async heal() {} };
+    },
+    ...(hasNewMembers && { redeployment }),
+  };
+  const { header, ...empty } = historyOf({});
+  const history = {
+    ...empty,
+    header: { ...header, revision: currentRevision, load: { recoverWithin: seconds(60) } },
+    events: notes,
+    observations: progressOf === undefined ? [] : [{ metrics: { progress: 0 } }],
+  };
   const search = {
-    cluster: { world: 'sim', nodes, restart: async () => undefined },
+    cluster,
+    containerChanges: new Map(),
     generation: { reactsWithin: seconds(1), replicas },
-    leaders: { among, awaitAmong: async (some: readonly NodeId[]) => among(some), forget() {} },
+    leaders: { among, awaitAmong: async (some: readonly NodeId[]) => among(some), changesSince: () => [], forget() {} },
     tally: new Tally(),
     readUntil: new Map(),
     onceRemoved: new Set(),
-    soFar: () => historyOf({}),
+    soFar: () => history,
     now: () => time,
-    note() {},
+    note: (name: string, data: Json) => notes.push({ kind: 'note', node: unknownNode, name, data, at: time }),
     within: async (_: Nanos, attempt: () => Promise<boolean>) => attempt(),
     async sleep(duration: Nanos) {
       time += duration;
@@ -74,9 +114,13 @@ export function fakeGroup({ stuck, removed, namesNoLeader = false }: Flaws = {})
     },
     async hook({ action, input }: { action: string; input: NodeId }) {
       if (action === 'transfer' && !away.has(input)) preferred = input;
-      if (action === 'join') events.push(`join ${input}`);
+      if (action !== 'transfer') events.push(`${action} ${input}`);
       if (action === 'join' && input === removed) away.delete(input);
-      return { type: 'ok' };
+      return { type: action === unanswered ? 'info' : 'ok' };
+    },
+    async inject(nemesis: string, { target }: { target: NodeId }) {
+      events.push(`${nemesis} ${target}`);
+      return { heal: () => record(`start ${target}`) };
     },
     async tryInject(_: string, { side }: { side: NodeId[] }) {
       events.push(`cut ${side}${side.includes(leader() ?? '') ? ', which leads' : ''}`);
@@ -91,6 +135,7 @@ export function fakeGroup({ stuck, removed, namesNoLeader = false }: Flaws = {})
     disruptions: new Disruptions(),
     load,
     openHooks: new Set<string>(),
+    removals: [],
     lastMoveAt: 0,
     lastNodes: [],
   };

@@ -12,6 +12,8 @@ export interface Leaders {
   awaitAmong(nodes: readonly NodeId[], limit: Nanos): Promise<NodeId | undefined>;
   /** Reports that the node may just have changed its role. If `awaitAmong` waits for the node, it is inspected now. */
   suspect(node: NodeId): void;
+  /** The times after `time` at which a new leader was first seen. */
+  changesSince(time: Nanos): Nanos[];
   /** Drops the claim of a node that has been crashed or paused. */
   forget(node: NodeId): void;
 }
@@ -28,19 +30,21 @@ export function followLeaders({ cluster, soFar, now, sleep }: StepControls): Lea
   let waiting: { readonly nodes: readonly NodeId[]; wake(): void } | undefined;
   let latestTerm: number | undefined;
   let seen = 0;
+  const changes: Nanos[] = [];
 
-  function learn(node: NodeId, leads: Inspection['leads']): void {
+  function learn(node: NodeId, leads: Inspection['leads'], at: Nanos): void {
     if (leads === undefined) {
       claims.delete(node);
       return;
     }
     const term = leads.termless ? 0 : leads.term;
+    if (leads.termless ? !claims.has(node) : term > (latestTerm ?? term)) changes.push(at);
     claims.set(node, term);
     latestTerm = Math.max(latestTerm ?? term, term);
   }
   function catchUp(): void {
     const { observations } = soFar();
-    for (const { node, leads } of observations.slice(seen)) learn(node, leads);
+    for (const { node, leads, at } of observations.slice(seen)) learn(node, leads, at);
     seen = observations.length;
   }
   function among(nodes: readonly NodeId[]): NodeId | undefined {
@@ -53,7 +57,7 @@ export function followLeaders({ cluster, soFar, now, sleep }: StepControls): Lea
     const inspection = await cluster.inspect(node).catch(() => undefined);
     asking.delete(node);
     catchUp();
-    learn(node, inspection?.leads);
+    learn(node, inspection?.leads, now());
     waiting?.wake();
   }
   return {
@@ -71,6 +75,10 @@ export function followLeaders({ cluster, soFar, now, sleep }: StepControls): Lea
     },
     suspect(node) {
       if (waiting?.nodes.includes(node) && !asking.has(node)) void ask(node);
+    },
+    changesSince(time) {
+      catchUp();
+      return changes.filter((at) => at > time);
     },
     forget(node) {
       catchUp();

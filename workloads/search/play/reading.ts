@@ -18,8 +18,12 @@ export async function probeReaders(search: Search, { readers, readNewest }: Repl
 }
 
 /** Reads at all nodes that serve reads now, and resolves to those. */
-export async function readServingNodes(search: Search, replicas: Replicas, except?: NodeId): Promise<NodeId[]> {
-  const asked = without(replicas.readers, [except]);
+export async function readServingNodes(
+  search: Search,
+  replicas: Replicas,
+  except: readonly NodeId[],
+): Promise<NodeId[]> {
+  const asked = without(replicas.readers, except);
   const timeout = search.allServeReads ? catchUpTimeout(search.generation.reactsWithin) : 0;
   const answers = await Promise.all(asked.map((node) => servesReads(search, replicas, node, timeout)));
   const serving = asked.filter((_, position) => answers[position]);

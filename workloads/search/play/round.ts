@@ -10,6 +10,7 @@ import { cutLinks, holdMessages, loseAnswers, slowDown, stallConnections } from 
 import { changeMembers } from '../moves/members.ts';
 import { bringBack, leave, restart, restartWithout } from '../moves/outages.ts';
 import { crashAtNextSite, injectOwnFault } from '../moves/own-faults.ts';
+import { upgrade } from '../moves/redeploy.ts';
 import { callHook, endLoad, sendRequests } from '../moves/requests.ts';
 import { Disruptions } from './disruptions.ts';
 import { endRound } from './endings/end-round.ts';
@@ -27,7 +28,8 @@ export async function playRound(search: Search, plan: Round, deadline = Number.P
   const start = search.now();
   const round = beginRound(search, plan);
   const { watchedNodes } = search.generation;
-  const endWatches = watchedNodes && search.watchers.start(search, watchedNodes, createRandom(plan.stream).split('watches'));
+  const endWatches =
+    watchedNodes && search.watchers.start(search, watchedNodes, createRandom(plan.stream).split('watches'));
   try {
     let movesMade = 0;
     for (const step of plan.steps) {
@@ -50,6 +52,7 @@ const beginRound = (search: Search, plan: Round): RoundState => ({
   disruptions: new Disruptions(),
   load: startLoad(search, plan),
   openHooks: new Set(),
+  removals: [],
   lastMoveAt: search.now(),
   lastNodes: [],
 });
@@ -113,7 +116,9 @@ async function makeMove(context: MoveContext): Promise<void> {
     case 'hook':
       return callHook(context, move);
     case 'change-members':
-      return changeMembers(context);
+      return changeMembers(context, move);
+    case 'upgrade':
+      return upgrade(context, move);
     case 'damage':
       return damage(context, move);
     case 'crash-at-site':

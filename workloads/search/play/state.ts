@@ -1,5 +1,6 @@
 /** What the player knows during a run, a round and a step. */
 
+import type { ContainerChangeName } from '#harness/core/model/stack/container';
 import type { InjectedFault, StepControls } from '#harness/core/model/steps';
 import type { Nanos, NodeId } from '#harness/core/model/types';
 import type { Move, Step } from '#harness/core/search/round';
@@ -24,12 +25,28 @@ export interface Search extends StepControls {
   readonly readUntil: Map<NodeId, Nanos>;
   /** The nodes that were ever asked to leave the group. One may exit much later, when it finds that in its log. */
   readonly onceRemoved: Set<NodeId>;
+  /** How the container of each node differs from its first. */
+  readonly containerChanges: Map<NodeId, Set<ContainerChangeName>>;
   /** Whether all nodes have been seen to serve reads at the same time. Otherwise followers are not waited for. */
   allServeReads: boolean;
   /** The one node whose files have been damaged or erased. */
   damaged?: NodeId;
   /** Why this cluster may get no further fault, as a clause. Setting it ends the run. */
   endedBecause?: string;
+}
+
+export interface Removal {
+  readonly node: NodeId;
+  /** Whether it surely has no vote. Without a success as the last answer, it may be a member. */
+  isCertain: boolean;
+  /** Whether a request about it is under way. */
+  isChanging?: boolean;
+  /** It led. A library may shut down when it has removed itself, inside a process that goes on. */
+  needsRestart?: boolean;
+  /** Whether it has been added again without a vote. */
+  isLearner?: boolean;
+  /** Keeps it down with an empty disk, until it has been added. */
+  down?: InjectedFault | undefined;
 }
 
 export interface RoundState {
@@ -39,8 +56,8 @@ export interface RoundState {
   /** The hooks whose calls have not ended. */
   readonly openHooks: Set<string>;
   slowLinks?: (InjectedFault & { readonly by: Nanos }) | undefined;
-  /** The node that a step has asked to remove. Unless the answer was a success, it may still be a member. */
-  removal?: { readonly node: NodeId; isCertain: boolean } | undefined;
+  /** The nodes that steps have asked to remove, and that are not back yet. At most two, the oldest first. */
+  readonly removals: Removal[];
   /** When the last move was made. The report omits skipped steps, but includes the time that they waited. */
   lastMoveAt: Nanos;
   /** The nodes of the last step whose role was not `all`. */
@@ -65,9 +82,12 @@ export type MoveOf<Name extends Move['do']> = Extract<Move, { readonly do: Name 
 export const replicaNodes = ({ generation }: Search): readonly NodeId[] => generation.replicas?.nodes() ?? [];
 
 /** The replicas that are neither away nor known to be removed. */
-export function presentNodes({ search, disruptions: { away }, removal }: RoundState): NodeId[] {
-  return replicaNodes(search).filter((node) => !away.includes(node) && !(removal?.isCertain && removal.node === node));
+export function presentNodes({ search, disruptions: { away }, removals }: RoundState): NodeId[] {
+  const removed = removals.filter(({ isCertain }) => isCertain).map(({ node }) => node);
+  return without(replicaNodes(search), [...away, ...removed]);
 }
+
+export const removedNodes = ({ removals }: RoundState): NodeId[] => removals.map(({ node }) => node);
 
 export const without = (nodes: readonly NodeId[], others: readonly (NodeId | undefined)[]): NodeId[] =>
   nodes.filter((node) => !others.includes(node));

@@ -42,19 +42,31 @@ export class Watchers {
     };
   }
 
-  async #watchOnce(search: Search, watcher: number, node: NodeId, roundEnd: Promise<void>, random: Random): Promise<void> {
+  async #watchOnce(
+    search: Search,
+    watcher: number,
+    node: NodeId,
+    roundEnd: Promise<void>,
+    random: Random,
+  ): Promise<void> {
     const { send, sleep, generation, tally } = search;
     const { reactsWithin } = generation;
     const from = this.#firstVersionOf(watcher, random);
     const length = times.pause * reactsWithin + timeUpTo(random, times.longestWatch * reactsWithin);
     const until = random.chance(shares.untilRoundEnds) ? roundEnd : Promise.race([roundEnd, sleep(length)]);
-    const versions = receivedBy(await send({ action: 'watch', input: from, node, until })).map(({ version }) => version);
+    const versions = receivedBy(await send({ action: 'watch', input: from, node, until })).map(
+      ({ version }) => version,
+    );
     tally.count('watches', versions.length > 0 ? 'with events' : 'without');
     this.#recent = [...new Set([...this.#recent, ...versions])].sort((a, b) => a - b).slice(-recentVersions);
     // After a watch without events, the store may no longer have that version.
-    const next = versions.length > 0 ? (versions.at(-1) as number) + 1 : this.#recent.find((version) => version > (from ?? 0));
+    const next =
+      versions.length > 0 ? (versions.at(-1) as number) + 1 : this.#recent.find((version) => version > (from ?? 0));
     if (next !== undefined) this.#next.set(watcher, next);
-    await Promise.race([roundEnd, sleep(random.unit() * reactsWithin * (versions.length > 0 ? times.pause : times.afterFailure))]);
+    await Promise.race([
+      roundEnd,
+      sleep(random.unit() * reactsWithin * (versions.length > 0 ? times.pause : times.afterFailure)),
+    ]);
   }
 
   #firstVersionOf(watcher: number, random: Random): number | null {

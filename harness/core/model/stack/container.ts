@@ -1,6 +1,6 @@
 /** The settings of one container in the `docker` world, written by hand or derived from a Compose file. */
 
-import type { Nanos, Provenance } from '../types.ts';
+import type { Nanos, NodeId, Provenance } from '../types.ts';
 import type { ComposeOrigin } from './docker-calls.ts';
 import type { RuntimeOptions } from './runtime-options.ts';
 
@@ -78,6 +78,23 @@ export interface SystemContainer {
   readonly resolvedWith?: Pick<Provenance, 'variables' | 'secrets'>;
   /** The container of the Compose project that this one stands for. `composeFile` sets this. */
   readonly origin?: ComposeOrigin;
+}
+
+/** What differs in a node's next container. Variables are added, and a mount replaces the one at its path. */
+export interface ContainerChange
+  extends Partial<Pick<SystemContainer, 'image' | 'entrypoint' | 'command' | 'environment'>> {
+  readonly mounts?: readonly Pick<HostMount, 'from' | 'to'>[];
+}
+
+/** In the order in which they apply. */
+export const containerChangeNames = ['upgrade', 'newMember'] as const;
+export type ContainerChangeName = (typeof containerChangeNames)[number];
+
+/** The changes that a search may make to the containers of nodes. */
+export interface ContainerChanges {
+  readonly names: readonly ContainerChangeName[];
+  readonly toleratesRollback: boolean;
+  of(name: ContainerChangeName, node: NodeId, nodes: readonly NodeId[]): ContainerChange;
 }
 
 /** A command that runs inside a container, for at most 60 s. Omitted settings come from the container. */

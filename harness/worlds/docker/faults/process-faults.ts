@@ -1,7 +1,9 @@
 /** Faults that kill, stop, pause or upgrade containers. `nodes/lifecycle.ts` restarts them. */
 
-import type { ActiveFault, Cluster, Inspection } from '#harness/core/faults/cluster';
+import type { ActiveFault, Cluster, Inspection, Redeployment } from '#harness/core/faults/cluster';
 import type { FaultTable } from '#harness/core/faults/faults';
+import { changedContainer } from '#harness/core/model/stack/changed-container';
+import type { ContainerChanges, SystemContainer } from '#harness/core/model/stack/container';
 import type { Evidence, NodeEvent, NodeId } from '#harness/core/model/types';
 import { errorMessage } from '#harness/core/util/errors';
 import { crashWhileStopping } from '../../common/exit-event.ts';
@@ -21,7 +23,8 @@ export function processFaults(
   inspect: (id: NodeId, timeoutMs: number) => Promise<Inspection | undefined>,
   active: { readonly cuts: number },
   limits: Limits,
-): { readonly faults: ProcessFaults } & Required<Pick<Cluster, 'restart' | 'syncDisks' | 'tearWrite'>> {
+): { readonly faults: ProcessFaults } & Pick<Cluster, 'redeployment'> &
+  Required<Pick<Cluster, 'restart' | 'syncDisks' | 'tearWrite'>> {
   const { agent, folderOf } = parts;
   const { downCounts, pauseCounts, serialized, revive, bringUp, takeDown } = createLifecycle(
     parts,
@@ -56,22 +59,36 @@ export function processFaults(
     });
   };
 
-  /**
-   * Stops, recreates and starts the container, as an operator would. It keeps its address and the other active faults.
-   */
+  /** Replaces the container of a node that is down. It keeps its address and the other active faults. */
+  const recreate = (id: NodeId, setting: SystemContainer): Promise<Evidence> =>
+    parts.malfunctions.verify(
+      serialized(id, async (): Promise<Evidence> => {
+        await nodeOf(id).remake(setting);
+        const places = [...parts.nodes.values()].map(
+          ({ id: other, container, address }) => [other, { container: container.id, address }] as const,
+        );
+        await agent.ask({ do: 'adopt', nodes: Object.fromEntries(places) });
+        return join([{ took: true, how: `${id}: recreated from ${setting.image}` }, ...(await limits.reapply(id))]);
+      }).catch((error: unknown): Evidence => ({ took: false, how: `${id}: ${errorMessage(error)}` })),
+    );
+
+  /** Stops, recreates and starts the container, as an operator would. */
   const moveTo = async (id: NodeId, image: string): Promise<Evidence> => {
     const node = nodeOf(id);
     const stopped = await takeDown(id, 'stopped', stop);
-    const recreation = serialized(id, async (): Promise<Evidence> => {
-      await node.remake(image);
-      const places = [...parts.nodes.values()].map(
-        ({ id: other, container, address }) => [other, { container: container.id, address }] as const,
-      );
-      await agent.ask({ do: 'adopt', nodes: Object.fromEntries(places) });
-      return join([{ took: true, how: `${id}: recreated from ${image}` }, ...(await limits.reapply(id))]);
-    }).catch((error: unknown): Evidence => ({ took: false, how: `${id}: ${errorMessage(error)}` }));
-    return join([stopped, await parts.malfunctions.verify(recreation), await revive(node, async () => [])]);
+    return join([stopped, await recreate(id, { ...node.setting, image }), await revive(node, async () => [])]);
   };
+
+  const redeploymentOf = (changes: ContainerChanges): Redeployment => ({
+    changes: changes.names,
+    toleratesRollback: changes.toleratesRollback,
+    async apply(id, applied) {
+      const setting = changedContainer(nodeOf(id).setting, changes, applied, [id, Object.keys(parts.roles)]);
+      const { took, how } = await recreate(id, setting);
+      if (!took) throw new Error(`the container could not be replaced (${how})`);
+    },
+  });
+  const changes = parts.target.system?.changes;
 
   /** For the faults that reach the data folder, and no other file. */
   const hitDisks: typeof takeDownEach = async (ids, ...rest) => {
@@ -112,6 +129,7 @@ export function processFaults(
 
   return {
     faults,
+    ...(changes !== undefined && { redeployment: redeploymentOf(changes) }),
     async restart(ids) {
       const dead = [...new Set(ids)]
         .map(nodeOf)

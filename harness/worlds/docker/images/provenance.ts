@@ -1,12 +1,14 @@
 /** Finds the images and variables of a run before it starts, for the header of its history. */
 
 import { upgradePlan } from '#harness/core/faults/upgrade-plan';
-import type { SystemContainer } from '#harness/core/model/stack/container';
+import { changedContainer } from '#harness/core/model/stack/changed-container';
+import type { ContainerChanges, SystemContainer } from '#harness/core/model/stack/container';
 import { isSystem } from '#harness/core/model/target-kinds';
 import type { HistoryHeader, NodeId, UsedImage } from '#harness/core/model/types';
 import type { WorldOptions } from '#harness/core/model/world';
 import { defined } from '#harness/core/util/defined';
 import { HarnessError } from '#harness/core/util/errors';
+import { completeMounts } from '../storage/mounts.ts';
 import { buildImages } from './compose-build.ts';
 import type { ImageOptions } from './pull.ts';
 import { resolveImage } from './resolve.ts';
@@ -25,6 +27,20 @@ export function settingsOf({
   return { ...system.helpers?.(ids, variant), ...Object.fromEntries(nodes) };
 }
 
+/** The containers that a search may give the nodes. @throws HarnessError if one has a mount that is missing or unsafe */
+function laterSettings(
+  changes: ContainerChanges | undefined,
+  settings: Readonly<Record<NodeId, SystemContainer>>,
+  nodes: readonly NodeId[],
+): SystemContainer[] {
+  if (changes === undefined) return [];
+  return nodes.flatMap((id) =>
+    changes.names.map((name) =>
+      completeMounts(id, changedContainer(settings[id] as SystemContainer, changes, [name], [id, nodes]), []),
+    ),
+  );
+}
+
 /**
  * Builds or pulls every image of the run, including those of upgrades, so that a mistake in one stops the run before it starts.
  *
@@ -39,13 +55,18 @@ export async function usedImages(run: PlannedRun, options: ImageOptions, rebuild
   const upgrades = schedule
     .filter(({ nemesis }) => nemesis === 'upgrade')
     .flatMap((fault) => [...(upgradePlan(fault.options, nodes, roles)?.values() ?? [])]);
+  const later = laterSettings(target.system.changes, Object.fromEntries(settings), Object.keys(roles));
   await buildImages(
     settings.map(([, setting]) => setting),
     options,
     rebuild,
   );
   const images: UsedImage[] = [];
-  for (const name of new Set([...settings.map(([, { image }]) => image), ...upgrades])) {
+  for (const name of new Set([
+    ...settings.map(([, { image }]) => image),
+    ...upgrades,
+    ...later.map(({ image }) => image),
+  ])) {
     const users = settings.filter(([, { image }]) => image === name);
     const { reference, origin } = await resolveImage(target.system, name, options, users[0]?.[1]).catch(
       (error: unknown) => {

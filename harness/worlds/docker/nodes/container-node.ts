@@ -33,8 +33,8 @@ export interface ContainerNode {
   start(): Promise<void>;
   /** Sets the function that the restart policy calls. Default: `start`. */
   restartWith(restart: () => Promise<unknown>): void;
-  /** Replaces the stopped container with one from another image. It keeps its volumes and its address. */
-  remake(image: string): Promise<void>;
+  /** Replaces the stopped container with one that has these settings. It keeps its volumes and its address. */
+  remake(setting: SystemContainer): Promise<void>;
   /** The status of the health check, or undefined if there is none. */
   health(): Promise<string | undefined>;
   /** Marks the next exit as caused by a fault: it is not a crash, and the restart policy does not apply. */
@@ -85,7 +85,7 @@ export interface ContainerNodeParts
   readonly listener: NodeListener;
   /** Builds or pulls the image if necessary, and returns its reference. */
   requireImage(image: string): Promise<string>;
-  create(image: string): Promise<Docker.Container>;
+  create(image: string, setting: SystemContainer): Promise<Docker.Container>;
   /** Is told before each start and after each exit. */
   onState?(isUp: boolean): void;
   /** Whether the run is being torn down. */
@@ -185,12 +185,12 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
     restartWith(action) {
       restart = action;
     },
-    async remake(image) {
+    async remake(next) {
       await exitCode;
       // First, because removing the container cannot be undone.
-      const reference = await parts.requireImage(image);
+      const reference = await parts.requireImage(next.image);
       await container.remove({ force: true, v: true });
-      container = await parts.create(reference);
+      container = await parts.create(reference, next);
     },
     health: async () => (await container.inspect()).State.Health?.Status,
     expectEnd,

@@ -8,7 +8,7 @@ import type { ClientPorts } from '../clients/client-ports.ts';
 import { type EngineResources, limitsOf } from '../engine/resources.ts';
 import { type NodeSettings, ports, settingsVariable } from '../entry/settings.ts';
 import { type PackedFile, tarball } from '../images/tarball.ts';
-import { defaultDataFolder } from '../storage/mounts.ts';
+import { defaultDataFolder, hostPath, normalFolder } from '../storage/mounts.ts';
 import type { Bind } from '../storage/volumes.ts';
 import { withLauncher } from '../store/launched.ts';
 import type { OutsideAccess } from '../stubs/outside.ts';
@@ -55,15 +55,19 @@ export async function createNode(id: NodeId, setting: SystemContainer, options: 
   const limits = limitsOf(setting, options.resources);
   const { hostPorts, onState } = await options.clientPorts.add(id, setting, address);
   const placement = { ...options, id, address, hostPorts, limits, binds: options.binds.get(id) ?? [] };
-  const files: PackedFile[] = [
+  const filesOf = ({ mounts = [] }: SystemContainer): PackedFile[] => [
     ...(program === undefined ? [] : [{ name: 'node.mjs', bytes: program }]),
-    ...(setting.mounts ?? []).flatMap((mount) =>
+    ...mounts.flatMap((mount) =>
       'content' in mount ? [{ mode: 0o444, ...mount, name: mount.to.slice(1), bytes: mount.content }] : [],
     ),
   ];
-  const createFrom = async (image: string) => {
+  const createFrom = async (image: string, current: SystemContainer) => {
+    const files = filesOf(current);
     const warn = (text: string) => progress?.(`${id}: ${text}`);
-    const usual = containerOptions(setting, image, placement);
+    const usual = containerOptions(current, image, {
+      ...placement,
+      binds: bindsAfter(placement.binds, setting, current),
+    });
     const made = await createTrusting(
       engine,
       options.tracesStore ? await withLauncher(engine, usual) : usual,
@@ -73,12 +77,13 @@ export async function createNode(id: NodeId, setting: SystemContainer, options: 
     if (files.length > 0) await made.container.putArchive(tarball(files), { path: '/' });
     return made;
   };
-  const create = async (image: string): Promise<Docker.Container> => {
-    const made = await createFrom(image);
+  const create = async (image: string, next: SystemContainer): Promise<Docker.Container> => {
+    const made = await createFrom(image, next);
+    learnContainer(options.listener.secrets, { ...next, environment: await environmentOf(made.container) });
     await made.installTrust();
     return made.container;
   };
-  const { container, installTrust } = await createFrom(options.imageOf(setting.image));
+  const { container, installTrust } = await createFrom(options.imageOf(setting.image), setting);
   if (options.tracesStore) await installTrust();
   const { secrets } = options.listener;
   if (program === undefined) learnContainer(secrets, { ...setting, environment: await environmentOf(container) });
@@ -90,6 +95,16 @@ export async function createNode(id: NodeId, setting: SystemContainer, options: 
     container,
   );
   return { node, installTrust };
+}
+
+/** A later container has the binds of the first, except where it mounts another folder of the host. */
+function bindsAfter(binds: readonly Bind[], first: SystemContainer, { mounts = [] }: SystemContainer): Bind[] {
+  const added = mounts.filter((mount) => !first.mounts?.includes(mount)).filter((mount) => 'from' in mount);
+  const targetOf = (bind: Bind): string | undefined => (typeof bind === 'string' ? bind.split(':')[1] : bind.Target);
+  return [
+    ...binds.filter((bind) => !added.some(({ to }) => normalFolder(to) === targetOf(bind))),
+    ...added.map(({ from, to }) => `${hostPath(from)}:${normalFolder(to)}:ro`),
+  ];
 }
 
 /** It includes the variables of the image. */

@@ -1,7 +1,7 @@
 /** Reads a node's state. The result is undefined if the node does not respond in time. */
 
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Inspection } from '#harness/core/faults/cluster';
+import { type Inspection, progressMetric } from '#harness/core/faults/cluster';
 import type { System } from '#harness/core/model/target';
 import { isSystem } from '#harness/core/model/target-kinds';
 import type { Json, NodeId } from '#harness/core/model/types';
@@ -32,7 +32,8 @@ export function createInspector({ target, isBehind }: ClusterParts, { nodeOf, pu
       state = result;
     }
     const leads = target.leads?.(state);
-    return { state, metrics, ...defined({ leads }) };
+    const progress = defined({ [progressMetric]: target.progress?.(state) });
+    return { state, metrics: { ...metrics, ...progress }, ...defined({ leads }) };
   };
 }
 

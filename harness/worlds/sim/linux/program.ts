@@ -8,14 +8,17 @@ import type { LinuxOptions } from './options.ts';
 export interface LinuxProgram extends Program {
   /** Whether the health check has passed since the last start. */
   isHealthy(): boolean;
+  /** Replaces its container while it is down. */
+  redeploy(options: LinuxOptions): void;
 }
 
 /** Runtimes size their thread pools by this number. */
 const cpuCounts = [1, 2, 4];
 
 /** @throws HarnessError if this machine cannot run Linux programs */
-export async function linuxProgram(options: LinuxOptions): Promise<LinuxProgram> {
+export async function linuxProgram(first: LinuxOptions): Promise<LinuxProgram> {
   const host = await openHost();
+  let options = first;
   let tree: Tree | undefined;
   let cpus: number | undefined;
   let container: Container | undefined;
@@ -34,6 +37,10 @@ export async function linuxProgram(options: LinuxOptions): Promise<LinuxProgram>
       tree.attach(machine);
       container = new Container({ machine, options, tree, cpus }, host);
       return container;
+    },
+    redeploy(next) {
+      options = next;
+      if (cpus !== undefined) tree?.remount(next, cpus);
     },
     isHealthy: () => container?.isHealthy === true,
   };

@@ -1,6 +1,6 @@
 /** What `createProgramWorld` runs: a program in place of each container of a system. */
 
-import type { SystemContainer } from '#harness/core/model/stack/container';
+import type { ContainerChangeName, SystemContainer } from '#harness/core/model/stack/container';
 import type { Connection } from '#harness/core/model/target';
 import type { NodeId } from '#harness/core/model/types';
 import type { SecretSources } from '../../common/container-secrets.ts';
@@ -35,6 +35,10 @@ export interface DeployedProgram {
    * first port. Default: the program listens on that port, or has none.
    */
   isHealthy?(address: string): boolean | Promise<boolean>;
+  /** See `Redeployment.apply`. */
+  redeploy?(changes: readonly ContainerChangeName[]): void;
+  /** The containers that `redeploy` can give it, whose secrets must be masked too. */
+  readonly laterSettings?: readonly SecretSources[];
 }
 
 export interface Deployment {

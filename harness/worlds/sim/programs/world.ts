@@ -95,7 +95,7 @@ export async function createProgramWorld(
   kernel.internet.resetCounts();
   for (const { id, host } of services) host.stalls = drawStalls(kernel.random.split(`stalls:${id}`));
   if (fork !== undefined) scheduler.at(scheduler.now + fork.at, kernel.fork, fork.salt);
-  const cluster = createCluster(options, services, clients);
+  const cluster = createCluster(options, services, clients, deployment);
   for (const { id: node, host, isHelper } of services) {
     if (!isHelper && host.up()) recorder.event({ at: 0, node, kind: 'started' });
   }

@@ -26,7 +26,7 @@ export const isUpdate = ({ action }: Operation): boolean => action === 'write' |
 export const disruptionsOf = (history: History): Injected[] =>
   faultsAndHooksOf(history).filter((fault) =>
     isHook(fault)
-      ? ['leave', 'join', 'transfer'].includes(String(fault.options.action))
+      ? ['leave', 'addLearner', 'join', 'transfer'].includes(String(fault.options.action))
       : !['lull', 'slow'].includes(fault.nemesis),
   );
 

@@ -5,7 +5,7 @@ import type { InjectedFault, StepControls } from '#harness/core/model/steps';
 import type { History, Invocation, Nanos, NodeId, Operation } from '#harness/core/model/types';
 import { Refusal } from '#harness/core/util/errors';
 import type { RandomHook } from '#workloads/search/background';
-import type { Given } from '../../parts/definition.ts';
+import type { Given, Need } from '../../parts/definition.ts';
 import { isOk, successesOf } from '../../parts/history.ts';
 import { inBatches } from '../../parts/rows/rows.ts';
 import { hasOnlyLists } from '../model.ts';
@@ -27,6 +27,8 @@ export interface Group extends StepControls {
   /** How long to wait for a leader. */
   readonly patience: Nanos;
   has(name: string): boolean;
+  /** See `rejoinsAtOnce`. */
+  readonly rejoinsAtOnce: boolean;
   /** Waits for this many election timeouts. */
   wait(timeouts: number): Promise<void>;
   except(nodes: readonly NodeId[]): readonly NodeId[];
@@ -57,6 +59,12 @@ export interface Group extends StepControls {
 
 /** Each of these writes must be read back. */
 const maxBurst = 150;
+/** Only the search adds a node in two stages, or with an empty disk. */
+export const rejoinsAtOnce: Need<unknown> = {
+  text: 'a `join` that takes a node with its data in one stage, without `addLearner` and `newMember`',
+  isMet: ({ has, service }) => !has('addLearner') && !service.changes?.includes('newMember'),
+};
+
 /** `commit` waits this many times the longest outage, so that a busy host cannot explain its failure. */
 export const outageMargin = 1.25;
 
@@ -83,6 +91,7 @@ export function groupOf(controls: StepControls, given: Given<Promises>, action: 
     promises,
     patience,
     has: given.has,
+    rejoinsAtOnce: rejoinsAtOnce.isMet(given),
     wait: (timeouts) => sleep(timeouts * electionTimeout),
     except: (nodes) => clientNodes.filter((node) => !nodes.includes(node)),
     async roles(among = clientNodes) {

@@ -4,7 +4,7 @@ import type { NodeId } from '#harness/core/model/types';
 import { needsHook, needsPromise } from '../../parts/definition.ts';
 import { survivesKill } from '../../parts/promises.ts';
 import { elections } from './elections.ts';
-import { type Group, names } from './group.ts';
+import { type Group, names, rejoinsAtOnce } from './group.ts';
 import { scenario } from './scenario.ts';
 
 const leaderInMinority = scenario({
@@ -136,7 +136,7 @@ const leaderHandsOver = scenario({
 const membersChange = scenario({
   name: 'members-change',
   about: 'A follower leaves and joins again. Then a leader in a minority is asked to remove all the others.',
-  needs: [needsHook('leave'), needsHook('join')],
+  needs: [needsHook('leave'), needsHook('join'), rejoinsAtOnce],
   timeouts: 8,
   nemeses: ['partition'],
   removesNodes: true,

@@ -88,7 +88,8 @@ function tableOf(
   const ask = (invocation: Invocation): Promise<Operation> => send({ ...invocation, node: random.pick(clientNodes) });
   // A number that is written only once tells which write an event is of. An index needs equal ones.
   let lastNumber = firstUniqueNumber + soFar().operations.length * rows.length;
-  const numberOf = (among: readonly number[]): number => (has('watch') && !has('find') ? ++lastNumber : random.pick(among));
+  const numberOf = (among: readonly number[]): number =>
+    has('watch') && !has('find') ? ++lastNumber : random.pick(among);
   const newWrite = (key: string): Invocation => ({ action: 'write', key, input: numberOf(numbers) });
   const change = (key: string, deleteShare = 0.25): Promise<Operation> =>
     ask(has('delete') && random.chance(deleteShare) ? { action: 'delete', key, input: null } : newWrite(key));

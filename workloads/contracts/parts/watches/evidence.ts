@@ -34,13 +34,14 @@ export const idOfChange = (key: string | undefined, value: Json): string => JSON
 export const idOfEvent = ({ key, version }: Received): string => JSON.stringify([key, version]);
 
 /** The value that a request stores, or undefined if it is no change. */
-export function valueOf({ action, input }: Operation): Json | undefined {
+export function storedBy({ action, input }: Operation): Json | undefined {
   if (action === 'cas') return (input as readonly Json[])[1];
   return action === 'write' || action === 'delete' ? input : undefined;
 }
 
 /** A request without a definite answer may take effect at any later time. */
-export const latestEffectOf = (one: Operation): Nanos => (isOk(one) ? (one.returnedAt as Nanos) : Number.POSITIVE_INFINITY);
+export const latestEffectOf = (one: Operation): Nanos =>
+  isOk(one) ? (one.returnedAt as Nanos) : Number.POSITIVE_INFINITY;
 
 export function evidenceOf(operations: readonly Operation[]): Evidence {
   const lists = new Set(operations.filter(({ action }) => action === 'append').map(({ key }) => key));
@@ -52,8 +53,8 @@ export function evidenceOf(operations: readonly Operation[]): Evidence {
     return { operation, events, first: (operation.input as number | null) ?? lowest, last };
   });
   const changes = groupBy(
-    operations.filter((one) => valueOf(one) !== undefined && one.completion.type !== 'fail'),
-    (one) => idOfChange(one.key, valueOf(one) as Json),
+    operations.filter((one) => storedBy(one) !== undefined && one.completion.type !== 'fail'),
+    (one) => idOfChange(one.key, storedBy(one) as Json),
   );
   const facts = new Map<string, Fact>();
   // The watch that ended first rules out the most causes.
@@ -71,5 +72,11 @@ function factOf(event: Received, watch: Watch, changes: Evidence['changes']): Fa
   const causes = (changes.get(idOfChange(event.key, event.value)) ?? []).filter((one) => one.calledAt <= endOf(watch));
   const earliest = causes[0]?.calledAt ?? 0;
   const latest = causes.reduce((last, one) => Math.max(last, latestEffectOf(one)), earliest);
-  return { ...event, watch, causes, earliest, latest: Math.min(causes.length > 0 ? latest : endOf(watch), endOf(watch)) };
+  return {
+    ...event,
+    watch,
+    causes,
+    earliest,
+    latest: Math.min(causes.length > 0 ? latest : endOf(watch), endOf(watch)),
+  };
 }

@@ -4,7 +4,7 @@ import type { Nanos, Operation } from '#harness/core/model/types';
 import { groupBy } from '#harness/core/util/groups';
 import { countWhile, largestSoFar } from '../../../lib/sorted.ts';
 import { type Breach, changeText, eventText, watchName } from './breach.ts';
-import { type Evidence, type Fact, idOfChange, idOfEvent, valueOf, type Watch } from './evidence.ts';
+import { type Evidence, type Fact, idOfChange, idOfEvent, storedBy, type Watch } from './evidence.ts';
 import { highestFactBefore } from './sequence.ts';
 
 /** A watch must have each event in its range of versions that any other has. Reports the first that each watch lacks. */
@@ -35,8 +35,9 @@ export function unseenChanges({ watches, facts, changes }: Evidence): Breach[] {
 
   /** The last event before the change, if the change must have caused one that no watch has. */
   function startOfGap(change: Operation, next: Fact, isUnique: boolean): Fact | undefined {
-    const value = valueOf(change) ?? null;
-    if (value !== null) return isUnique && !seen.has(idOfChange(change.key, value)) ? highestBefore(change.calledAt) : undefined;
+    const value = storedBy(change) ?? null;
+    if (value !== null)
+      return isUnique && !seen.has(idOfChange(change.key, value)) ? highestBefore(change.calledAt) : undefined;
     // A deletion has an event only if the key exists, and another deletion may have come first.
     const ofKey = byKey.get(change.key ?? '') ?? [];
     const put = ofKey.findLast((fact) => fact.value !== null && fact.latest < change.calledAt);
@@ -52,11 +53,11 @@ export function unseenChanges({ watches, facts, changes }: Evidence): Breach[] {
       const start = next && startOfGap(change, next, same.length === 1);
       if (next === undefined || start === undefined) return [];
       if (!passed.some(({ first, last }) => first <= start.version && next.version <= last)) return [];
-      const missing = changeText({ key: change.key ?? '', value: (valueOf(change) ?? null) as number | null });
+      const missing = changeText({ key: change.key ?? '', value: (storedBy(change) ?? null) as number | null });
       const before = highestBefore(change.calledAt) ?? start;
       return {
         ...gapAfter(next.watch, Math.min(before.version, next.version - 1)),
-        what: `reached version ${next.version} without ${missing}, which ${change.node} had acknowledged before that change was requested`,
+        what: `reached version ${next.version} without ${missing}, although ${change.node} had acknowledged that earlier`,
         missing,
         proof: [change, ...next.causes.slice(0, 1)],
       };

@@ -31,7 +31,11 @@ describe('the rule for watches', () => {
     ['a late write without an answer', [info('write', 4, 0, 1, { key: 'd' }), watch(null, c, event('d', 4, 10))], []],
     ['a dropped deletion', [write('a', null, 25), watch(null, a, b, event('c', 3, 10))], ['watch-gap']],
     ['a deletion of nothing', [write('z', null, 25), watch(null, a, b, c)], []],
-    ['two deletions with one event', [write('a', null, 25), write('a', null, 27), watch(7, a, b, event('a', null, 9), event('c', 3, 10))], []],
+    [
+      'two deletions with one event',
+      [write('a', null, 25), write('a', null, 27), watch(7, a, b, event('a', null, 9), event('c', 3, 10))],
+      [],
+    ],
   ])('%s', (_, more, expected) => {
     expect(namesIn(...writes, ...more)).toEqual(expected);
   });
@@ -62,9 +66,17 @@ const eventsOf = ({ action, completion }: Draft): Event[] => (action === 'watch'
 /** Four writes with the versions 10 to 40, and watches on them with a few mistakes. */
 function drawHistory(random: Random): Draft[] {
   const changes = [1, 2, 3, 4].map((value) => {
-    const [key, from, to] = [random.pick(['a', 'b']), 10 * value - random.int(0, 12) + 5, 10 * value + random.int(0, 12) + 6];
+    const [key, from, to] = [
+      random.pick(['a', 'b']),
+      10 * value - random.int(0, 12) + 5,
+      10 * value + random.int(0, 12) + 6,
+    ];
     const drafts = [ok('write', value, null, from, to, { key }), info('write', value, from, to, { key })];
-    return { draft: random.chance(0.05) ? fail('write', value, from, to, { key }) : drafts[Number(random.chance(0.2))], key, value };
+    return {
+      draft: random.chance(0.05) ? fail('write', value, from, to, { key }) : drafts[Number(random.chance(0.2))],
+      key,
+      value,
+    };
   });
   const log = (random.chance(0.2) ? random.shuffle(changes) : changes)
     .map(({ key, value }, index) => event(key, value, 10 * index + 10))
@@ -72,7 +84,9 @@ function drawHistory(random: Random): Draft[] {
   const streams = Array.from({ length: random.int(1, 3) }, () => {
     const from = random.pick([null, 10, 11, 20, 21, 31]);
     const start = from ?? random.int(0, 30);
-    const events = log.filter(({ version }) => version >= start - (random.chance(0.03) ? 10 : 0) && random.chance(0.95));
+    const events = log.filter(
+      ({ version }) => version >= start - (random.chance(0.03) ? 10 : 0) && random.chance(0.95),
+    );
     if (random.chance(0.05)) events.push(...events.splice(0, 1));
     if (random.chance(0.03)) events.push(...events.slice(-1));
     if (random.chance(0.05)) events.splice(0, 1, event('a', random.int(1, 5), random.pick([10, 20, 30])));
@@ -92,7 +106,9 @@ function isPossible(operations: readonly Draft[]): boolean {
 
   const keepsTime = (first: Event, second: Event): boolean => {
     const [one, other] = [causeOf(first) as Draft, causeOf(second) as Draft];
-    return first.version <= second.version || one.completion.type !== 'ok' || (one.returnedAt as number) >= other.calledAt;
+    return (
+      first.version <= second.version || one.completion.type !== 'ok' || (one.returnedAt as number) >= other.calledAt
+    );
   };
   const isPartOf = (log: readonly Event[], stream: Draft): boolean => {
     const events = eventsOf(stream);
@@ -109,5 +125,8 @@ function isPossible(operations: readonly Draft[]): boolean {
     return versions.some((version) => extend([...log, event(next.key as string, next.input as number, version)], rest));
   };
   const isUnseen = (change: Draft): boolean => !received.some((one) => causeOf(one) === change);
-  return extend(received, changes.filter((change) => change.completion.type === 'ok' && isUnseen(change)));
+  return extend(
+    received,
+    changes.filter((change) => change.completion.type === 'ok' && isUnseen(change)),
+  );
 }

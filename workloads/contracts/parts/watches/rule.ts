@@ -11,7 +11,7 @@
 import { counted } from '#harness/core/measure/format';
 import { abstained, type Checker, invalid, valid } from '#harness/core/model/verdict';
 import { groupsOf } from '#harness/core/util/groups';
-import { type Breach, anomalyOf } from './breach.ts';
+import { anomalyOf, type Breach } from './breach.ts';
 import { evidenceOf } from './evidence.ts';
 import { missingEvents, unseenChanges } from './gaps.ts';
 import { eventsAgainstTime, inventedEvents, misplacedEvents } from './sequence.ts';

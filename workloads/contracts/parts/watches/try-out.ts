@@ -13,7 +13,10 @@ const longestWait = seconds(4);
  * @param write makes a change that is acknowledged
  * @throws Refusal if the watch never receives it
  */
-export async function tryWatch({ send, sleep, clientNodes }: StepControls, write: () => Promise<Operation>): Promise<void> {
+export async function tryWatch(
+  { send, sleep, clientNodes }: StepControls,
+  write: () => Promise<Operation>,
+): Promise<void> {
   const attempts: Operation[] = [];
   let { node } = await write();
   for (let wait = firstWait; wait <= longestWait; wait *= 2) {

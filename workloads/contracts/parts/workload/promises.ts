@@ -36,6 +36,6 @@ export function promisesOf({ promises: given, hooks, nodes, clientNodes }: Searc
   requireFor([...ofMinority, 'leave'], 'three nodes and an `electionTimeout`', nodes.length >= 3 && hasTimeout);
   requireFor(['transfer'], 'two nodes and an `electionTimeout`', nodes.length >= 2 && hasTimeout);
   requireFor(['leave'], 'the hook `join`', hooks.includes('join'));
-  requireFor(['join'], 'the hook `leave`', hooks.includes('leave'));
+  requireFor(['join', 'addLearner'], 'the hook `leave`', hooks.includes('leave'));
   return promises;
 }

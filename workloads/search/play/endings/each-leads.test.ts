@@ -16,7 +16,7 @@ it('reads the leader too if the first read reached no node', async () => {
 
 it('counts a node that cannot lead as left out', async () => {
   const { aftermath, events, round } = fakeGroup({ removed: 'n2' });
-  round.removal = { node: 'n2', isCertain: false };
+  round.removals.push({ node: 'n2', isCertain: false });
   await readEachLeader(aftermath);
   expect(events.filter((event) => event.startsWith('read'))).toEqual(['read n3']);
   expect(round.search.tally.of('audits', 'left out, because the node did not take the lead')).toBe(1);

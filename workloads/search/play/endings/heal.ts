@@ -7,15 +7,24 @@ import { servesReads } from '../reading.ts';
 import type { RoundState } from '../state.ts';
 import { describeEnds } from '../words.ts';
 import { awaitWrite, awaitWriteAndAskAbsent } from '../writes/await-write.ts';
+import { awaitFollowers, awaitStableLeader } from './settle.ts';
 
 /** Heals the faults, and waits until the service serves. A removal that may not have taken effect is left open. */
 export async function recover(round: RoundState): Promise<void> {
   const { search } = round;
   const { replicas, verify } = search.generation;
   await healAll(round);
-  // Without a leader, nothing shows whether a removal without an answer took effect.
-  if (round.removal?.isCertain || !replicas?.electsLeader) await requireAllMembers(round);
-  if (replicas?.electsLeader) await awaitLeader(round);
+  const healedAt = search.now();
+  const [removal, second] = round.removals;
+  // Only a leader shows whether a removal without an answer took effect, and only if all others are members.
+  const canBeTested =
+    replicas?.electsLeader && !removal?.isCertain && second === undefined && removal?.down === undefined;
+  if (!canBeTested) await requireAllMembers(round);
+  if (replicas?.electsLeader) {
+    await awaitFollowers(round);
+    await awaitLeader(round);
+    await awaitStableLeader(round, healedAt);
+  }
   if (verify !== undefined) await despiteBackoff(search, verify());
 }
 

@@ -4,9 +4,10 @@ import { settleRemoval } from './open-removal.ts';
 
 async function eventsAfterRemovalOfN3(flaws: Flaws): Promise<string[]> {
   const { round, events, aftermath } = fakeGroup(flaws);
-  round.removal = { node: 'n3', isCertain: false };
-  await settleRemoval(round, 'n3', aftermath.random);
-  expect(round.removal).toBeUndefined();
+  const removal = { node: 'n3', isCertain: false };
+  round.removals.push(removal);
+  await settleRemoval(round, removal, aftermath.random);
+  expect(round.removals).toEqual([]);
   return events;
 }
 

@@ -5,24 +5,26 @@
 
 import type { NodeId } from '#harness/core/model/types';
 import type { Random } from '#harness/core/util/random';
-import { rejoin, requireAllMembers } from '../../moves/members.ts';
+import { mustLeaveFirst, rejoin, requireAllMembers } from '../../moves/members.ts';
 import { makeLead } from '../handover.ts';
-import { presentNodes, type RoundState, replicaNodes, without } from '../state.ts';
+import { presentNodes, type Removal, type RoundState, replicaNodes, without } from '../state.ts';
 import { insistOnWrite } from '../writes/insist.ts';
 import { tryWrite } from '../writes/try-write.ts';
 import { loseEachLeader } from './each-leaves.ts';
 
 const leadAttempts = 3;
 
-export async function settleRemoval(round: RoundState, node: NodeId, random: Random): Promise<void> {
+export async function settleRemoval(round: RoundState, removal: Removal, random: Random): Promise<void> {
+  const { node } = removal;
   const isMember = await makeLead(round, node);
   if (!isMember) return requireAllMembers(round);
   const others = random.shuffle(without(replicaNodes(round.search), [node]));
   const hasServed = await loseEachLeader(round, others, () => insistOnWrite(round, presentNodes(round)));
   if (!hasServed) await showMembership(round, node);
+  if (mustLeaveFirst(round.search, removal)) return requireAllMembers(round);
   // A service may refuse to add a member twice.
   await rejoin(round);
-  round.removal = undefined;
+  round.removals.pop();
 }
 
 /** The removal may have arrived late. The rules count an outage only if the node acknowledges a write as the leader afterwards. */

@@ -18,6 +18,6 @@ it.each([
 ])('is %s under %j, with the removal of %s in doubt', (kind, disruptions, doubted) => {
   const { round } = fakeGroup();
   for (const one of disruptions) round.disruptions.add({ ...one, async heal() {} });
-  if (doubted !== undefined) round.removal = { node: doubted, isCertain: false };
+  if (doubted !== undefined) round.removals.push({ node: doubted, isCertain: false });
   expect(dutyOf(round).kind).toBe(kind);
 });

@@ -2,7 +2,7 @@
 
 import { lastChangeOf } from '#harness/core/measure/deaths';
 import type { Nanos, NodeId } from '#harness/core/model/types';
-import { majorityOf, presentNodes, type RoundState, type Search, without } from '../state.ts';
+import { majorityOf, presentNodes, type RoundState, removedNodes, type Search, without } from '../state.ts';
 
 export type Duty =
   /** They are too few to elect a leader. */
@@ -14,12 +14,12 @@ export type Duty =
   | { readonly kind: 'must-serve'; readonly members: readonly NodeId[]; readonly within: Nanos };
 
 export function dutyOf(round: RoundState): Duty {
-  const { search, disruptions, removal } = round;
+  const { search, disruptions } = round;
   const { replicas } = search.generation;
   const present = presentNodes(round);
   if (replicas?.electsLeader && present.length < majorityOf(search)) return { kind: 'minority' };
   const within = replicas?.provesOutageAfter;
-  const members = without(present, [removal?.node, search.damaged]).filter((node) => !hasExited(search, node));
+  const members = without(present, [...removedNodes(round), search.damaged]).filter((node) => !hasExited(search, node));
   if (within === undefined || members.length < majorityOf(search)) return { kind: 'unpromised' };
   const areConnected = disruptions.active.every(({ kind, nemesis }) => kind === 'outage' && nemesis !== 'drip');
   return areConnected ? { kind: 'must-serve', members, within } : { kind: 'broken-links' };

@@ -26,7 +26,12 @@ function silentGroup(time: number): RoundState {
       isReset ||= nemesis === 'reset';
     },
   };
-  return { search, disruptions: new Disruptions(), load: { track() {}, stop() {} } } as unknown as RoundState;
+  return {
+    search,
+    disruptions: new Disruptions(),
+    removals: [],
+    load: { track() {}, stop() {} },
+  } as unknown as RoundState;
 }
 
 it("does not take TCP's backoff after long faults for an outage", async () => {

@@ -28,24 +28,32 @@ const epoch = BigInt(epochMs) * 1_000_000n;
 
 const isHidden = (path: string): boolean => path.includes('//');
 
+const layersOf = (
+  machine: Machine,
+  { mounts, dataFolder, workingFolder, hostname }: LinuxOptions,
+  cpus: number,
+): Mounted =>
+  new Mounted(
+    [...systemMounts(hostname ?? machine.id, machine.address, cpus), ...mounts],
+    [workingFolder, dataFolder ?? '/'],
+  );
+
 export class Tree {
   private machine: Machine;
-  private readonly layers: Mounted;
+  private layers: Mounted;
   private readonly otherDisk: SimDisk;
   private readonly dataFolder: string | undefined;
-  private readonly startFolder: string;
+  private startFolder: string;
   private readonly stored = new WeakMap<FileContent, Inode>();
   /** The inodes of the layers. Undefined hides an entry that has been removed, or moved to a disk. */
   private readonly originals = new Map<string, Inode | undefined>();
   private lastNumber = 1;
   private lossesAtStart = 0;
 
-  constructor(machine: Machine, { mounts, dataFolder, workingFolder, hostname }: LinuxOptions, cpus: number) {
+  constructor(machine: Machine, options: LinuxOptions, cpus: number) {
+    const { dataFolder, workingFolder } = options;
     this.machine = machine;
-    this.layers = new Mounted(
-      [...systemMounts(hostname ?? machine.id, machine.address, cpus), ...mounts],
-      [workingFolder, dataFolder ?? '/'],
-    );
+    this.layers = layersOf(machine, options, cpus);
     this.otherDisk = createDisk(createScheduler(), machine.random.split('other files'), diskDefaults);
     this.startFolder = this.layers.realPath(workingFolder);
     this.dataFolder = dataFolder && this.layers.realPath(dataFolder);
@@ -60,6 +68,16 @@ export class Tree {
     for (const path of machine.disk.list()) if (isHidden(path)) machine.disk.discard(path);
     if (machine.disk.losses() > this.lossesAtStart && this.dataFolder !== undefined) this.spareOtherFiles();
     this.lossesAtStart = machine.disk.losses();
+  }
+
+  /** As in a container that is made again, only the data folder and the writable mounts keep their files. */
+  remount(options: LinuxOptions, cpus: number): void {
+    this.layers = layersOf(this.machine, options, cpus);
+    this.startFolder = this.layers.realPath(options.workingFolder);
+    const volumes = options.mounts.filter(({ at, isReadOnly }) => at !== '/' && !isReadOnly).map(({ at }) => at);
+    const isKept = (path: string): boolean => this.isData(path) || volumes.some((at) => isWithin(path, at));
+    for (const path of this.otherDisk.list()) if (!isKept(path)) this.otherDisk.remove(path);
+    for (const path of this.originals.keys()) if (!isKept(path)) this.originals.delete(path);
   }
 
   /** The wall clock, in nanoseconds since 1970. */

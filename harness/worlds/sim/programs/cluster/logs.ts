@@ -24,6 +24,7 @@ export function createLogs(options: WorldOptions, { programs }: Deployment, clie
   const { logs: prefix, recorder, secrets = createSecrets() } = options;
   const deployed = Object.entries(programs);
   for (const [, { settings, folders }] of deployed) learnContainer(secrets, settings, folders);
+  for (const later of deployed.flatMap(([, { laterSettings = [] }]) => laterSettings)) learnContainer(secrets, later);
   const { scheduler } = clients.host.kernel;
   const pathOf = (node: NodeId): string => `${prefix}.${node}.log`;
   const files = new Map(prefix === undefined ? [] : deployed.map(([id]) => [id, createNodeLog(pathOf(id))]));

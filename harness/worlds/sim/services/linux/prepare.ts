@@ -1,6 +1,12 @@
 /** Prepares the Linux programs of a service: their images, their mounts, and what a replay must know about them. */
 import { existsSync } from 'node:fs';
-import type { Mount, SystemContainer } from '#harness/core/model/stack/container';
+import { changedContainer, combinationsOf } from '#harness/core/model/stack/changed-container';
+import {
+  type ContainerChangeName,
+  containerChangeNames,
+  type Mount,
+  type SystemContainer,
+} from '#harness/core/model/stack/container';
 import type { System } from '#harness/core/model/target';
 import {
   emptyRootId,
@@ -47,12 +53,13 @@ export async function prepareLinux(
   system: System | undefined,
   plans: ReadonlyMap<NodeId, LinuxPlan>,
   request: ImageRequest,
+  nodes: readonly NodeId[] = [],
 ): Promise<LinuxPrograms> {
   const { cpuFeatures, masksCpu } = await openHost();
   const roots = new Map<string, Root>();
   const sources = new Map<string, HostLayer>();
   const prepared = new Map<NodeId, Prepared>();
-  for (const [id, plan] of plans) {
+  for (const [id, plan] of [...plans, ...laterPlans(system, plans, nodes)]) {
     const root = roots.get(plan.container.image) ?? (await rootOf(system, plan.container, request));
     roots.set(plan.container.image, root);
     const container = completeMounts(id, plan.container, Object.keys(root.config.Volumes ?? {}));
@@ -92,11 +99,37 @@ export async function prepareLinux(
       ...(absent.length > 0 && { variables: { [emptyRootVariable]: absent.map(({ name }) => name).join(',') } }),
     },
     notices,
-    deploy: (id, probes) => deploy(prepared.get(id) as Prepared, probes),
+    deploy: (id, probes) => deploy(id, prepared, probes),
   };
 }
 
-async function deploy({ container, root, options }: Prepared, probes: Probes): Promise<DeployedProgram> {
+/** `n1`, or `n1 after upgrade` */
+function nameOf(id: NodeId, changes: readonly ContainerChangeName[]): string {
+  const names = containerChangeNames.filter((name) => changes.includes(name));
+  return names.length === 0 ? id : `${id} after ${names.join(' and ')}`;
+}
+
+/** The containers that a search may give the nodes. They are prepared at once, so that a mistake in one stops the run before it starts. */
+function laterPlans(
+  system: System | undefined,
+  plans: ReadonlyMap<NodeId, LinuxPlan>,
+  nodes: readonly NodeId[],
+): [string, LinuxPlan][] {
+  const changes = system?.changes;
+  if (changes === undefined) return [];
+  return [...plans]
+    .filter(([id]) => nodes.includes(id))
+    .flatMap(([id, plan]) =>
+      combinationsOf(changes).map((applied): [string, LinuxPlan] => [
+        nameOf(id, applied),
+        { ...plan, container: changedContainer(plan.container, changes, applied, [id, nodes]) },
+      ]),
+    );
+}
+
+async function deploy(id: NodeId, all: ReadonlyMap<string, Prepared>, probes: Probes): Promise<DeployedProgram> {
+  const { container, root, options } = all.get(id) as Prepared;
+  const later = [...all].filter(([name]) => name.startsWith(`${id} after `)).map(([, one]) => one);
   const program = await linuxProgram({ ...options, ...probes });
   const { environment, command, healthCheck } = options;
   return {
@@ -108,6 +141,8 @@ async function deploy({ container, root, options }: Prepared, probes: Probes): P
       ...defined({ stopSignal: container.stopSignal ?? root.config.StopSignal }),
     },
     ...(healthCheck !== undefined && { isHealthy: program.isHealthy }),
+    redeploy: (changes) => program.redeploy({ ...(all.get(nameOf(id, changes)) as Prepared).options, ...probes }),
+    laterSettings: later.map((one) => ({ ...one.container, environment: one.options.environment })),
   };
 }
 

@@ -1,0 +1,36 @@
+/** Adds the hooks that the user has named under `maintain` to what a contract tells the search. */
+
+import type { StepControls } from '../../harness/core/model/steps.ts';
+import type { NodeId } from '../../harness/core/model/types.ts';
+import type { RandomHook } from './background.ts';
+import type { Generation } from './generation.ts';
+
+export interface SearchControls extends StepControls {
+  /** The actions of those hooks, such as `maintain.defragment`. Default: none. */
+  readonly maintenance?: readonly string[];
+}
+
+/** Each is then called in the background, by steps, and while a crash site is waited for. */
+export function withMaintenance(controls: SearchControls, generation: Generation): Generation {
+  const { clientNodes, random, hook } = controls;
+  const { hooks, crashes, replicas } = generation;
+  // `consensus` lists a single function itself, in the place that its stored runs rely on.
+  const maintenance = controls.maintenance?.filter((action) => !replicas?.hooks?.includes(action)) ?? [];
+  if (maintenance.length === 0) return generation;
+  const callOf =
+    (action: string, target = ''): RandomHook =>
+    () =>
+      hook({ action, input: null, node: clientNodes.includes(target) ? (target as NodeId) : random.pick(clientNodes) });
+  return {
+    ...generation,
+    hooks: [...hooks, ...maintenance.map((action) => callOf(action))],
+    crashes: {
+      ...crashes,
+      hooksAt: (target) => ({
+        ...crashes.hooksAt?.(target),
+        ...Object.fromEntries(maintenance.map((action) => [action, callOf(action, target)])),
+      }),
+    },
+    replicas: replicas && { ...replicas, hooks: [...(replicas.hooks ?? []), ...maintenance] },
+  };
+}

@@ -1,0 +1,67 @@
+/** The moves that give a node another container: an upgrade, its rollback, and a new member in the place of a removed one. */
+
+import type { ContainerChangeName } from '#harness/core/model/stack/container';
+import type { InjectedFault } from '#harness/core/model/steps';
+import type { NodeId } from '#harness/core/model/types';
+import type { Generation } from '../generation.ts';
+import type { MoveContext, MoveOf, Search } from '../play/state.ts';
+import { nameOf } from '../play/words.ts';
+import { canLeave, endDisruptions, takeAway } from './outages.ts';
+
+export const returnsEmpty = ({ cluster }: Pick<Search, 'cluster'>): boolean =>
+  cluster.redeployment?.changes.includes('newMember') === true && cluster.redeployment.apply !== undefined;
+
+/** A node that does not stop in time is killed, so its data must survive that. Empty if the service has no `upgrade`. */
+export function nodesToUpgrade(
+  { cluster }: Pick<Search, 'cluster'>,
+  { replicas, crashes }: Generation,
+): readonly NodeId[] {
+  const { redeployment } = cluster;
+  const isPossible = redeployment?.changes.includes('upgrade') && redeployment.apply !== undefined;
+  if (!isPossible || !(replicas?.crashes() ?? crashes.nemeses()).includes('kill')) return [];
+  return replicas?.nodes() ?? cluster.nodes;
+}
+
+/** Stops a node, and starts it from the other release. If the step's node has that already, another takes its place. */
+export async function upgrade(
+  { round, search, nodes, random, tell }: MoveContext,
+  { back }: MoveOf<'upgrade'>,
+): Promise<void> {
+  const all = nodesToUpgrade(search, search.generation);
+  const isComplete = (): boolean => all.every((one) => changesOf(search, one).has('upgrade'));
+  // Once all nodes have the new release, a service may begin to write its new formats.
+  if (back && (!search.cluster.redeployment?.toleratesRollback || (all.length > 1 && isComplete()))) return;
+  const candidates = all.filter(
+    (node) => changesOf(search, node).has('upgrade') === back && canLeave(round, node, 'stop'),
+  );
+  const [node] = [...nodes.filter((one) => candidates.includes(one)), ...random.shuffle(candidates)];
+  if (node === undefined) return;
+  tell(`${nameOf(search, [node])} is stopped, and starts again from the ${back ? 'old' : 'new'} release`);
+  const outages = await takeAway(round, [node], 'stop');
+  if (back) changesOf(search, node).delete('upgrade');
+  else changesOf(search, node).add('upgrade');
+  await search.cluster.redeployment?.apply?.(node, [...changesOf(search, node)]);
+  await endDisruptions(round, outages);
+  if (isComplete()) search.tally.count('upgrades', 'of all nodes');
+  if (back) search.tally.count('upgrades', 'rolled back at a node');
+}
+
+/**
+ * Kills a removed node, and erases its disk. It starts when the fault is healed. The history has only the kill, because
+ * the rules would take a wipe for the loss of a member's data, and allow the group to lose writes.
+ */
+export async function makeNewMember(search: Search, node: NodeId): Promise<InjectedFault> {
+  const { cluster } = search;
+  const kill = await search.inject('kill', { target: node });
+  search.leaders.forget(node);
+  await (await cluster.inject({ kind: 'wipe', nodes: [node] })).heal();
+  await cluster.redeployment?.apply?.(node, [...changesOf(search, node).add('newMember')]);
+  search.tally.count('moves', 'new member');
+  return kill;
+}
+
+function changesOf({ containerChanges }: Search, node: NodeId): Set<ContainerChangeName> {
+  const changes = containerChanges.get(node) ?? new Set();
+  containerChanges.set(node, changes);
+  return changes;
+}
