@@ -42,7 +42,8 @@ export async function search(
   const { outcome = `exit code ${code}`, search: totals } = resultIn(folder) ?? {};
   if (totals === undefined) return { text: `${outcome}. See ${folder}.`, isRight: false };
   const { trials, inconclusive, milliseconds, coverage, failures, caveats = [] } = totals;
-  const rounds = Object.values(coverage.counts.rounds ?? {}).reduce((sum, count) => sum + count, 0);
+  // The trial of a proxy has no rounds, and counts as one.
+  const rounds = Object.values(coverage.counts.rounds ?? { trials }).reduce((sum, count) => sum + count, 0);
   const perMinute = (count: number): string => ((count * 60_000) / milliseconds).toFixed(1);
   const facts = [
     `${outcome}: ${trials} trials (${inconclusive} without a verdict) and ${rounds} rounds`,

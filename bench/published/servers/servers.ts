@@ -7,7 +7,7 @@ export interface Server {
   readonly image?: Omit<ImageRecipe, 'name'>;
   /** The npm packages that its config needs, and that this repository does not have. */
   readonly drivers?: readonly string[];
-  /** The anomalies of its true bugs. `docs/reference/servers.md` describes them. */
+  /** The anomalies of its traced failures. `docs/reference/servers.md` describes them. */
   readonly fails?: RegExp;
 }
 
@@ -18,7 +18,7 @@ export const servers: Readonly<Record<string, Server>> = {
   consul: conda('consul=1.7.3'),
   couchdb: conda('couchdb=3.3.1'),
   dqlite: debian('go-dqlite'),
-  galera: debian('mariadb-server', 'galera-4', 'rsync', 'diffutils', 'iproute2', 'lsof'),
+  galera: { ...debian('mariadb-server', 'galera-4', 'rsync', 'diffutils', 'iproute2', 'lsof'), fails: /lost-write|no-recovery/ },
   garage: conda('garage=2.2.0'),
   gunicorn: debian('gunicorn', 'python3'),
   kafka: {
@@ -32,7 +32,7 @@ export const servers: Readonly<Record<string, Server>> = {
   kvrocks: conda('kvrocks=2.14.0'),
   minio: { ...conda('minio-server=2025.01.20.14.49.07'), fails: /lost-write|stale-read/ },
   mongodb: conda('mongodb=8.3.7'),
-  'mysql-group-replication': conda('mysql-server=9.6.0'),
+  'mysql-group-replication': { ...conda('mysql-server=9.6.0'), fails: /diverged-replicas|no-recovery/ },
   nginx: debian('nginx'),
   nomad: conda('nomad=1.11.3'),
   opensearch: conda('opensearch=3.5.0'),
@@ -43,9 +43,9 @@ export const servers: Readonly<Record<string, Server>> = {
     },
   },
   postgres: {},
-  rabbitmq: conda('rabbitmq-server=4.2.5'),
+  rabbitmq: { ...conda('rabbitmq-server=4.2.5'), fails: /no-recovery/ },
   'redis-sentinel': {},
-  tarantool: { ...debian('tarantool'), drivers: ['tarantool-driver@3'], fails: /diverged-replicas|lost-write/ },
+  tarantool: { ...debian('tarantool'), drivers: ['tarantool-driver@3'], fails: /not-converged|no-recovery/ },
   'valkey-cluster': conda('valkey-server=9.1.0'),
-  vault: conda('vault=2.0.1'),
+  vault: { ...conda('vault=2.0.1'), fails: /stale-read|lost-write/ },
 };
