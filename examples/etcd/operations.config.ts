@@ -1,7 +1,7 @@
 // The same three members with watches, maintenance and changes of members. `api.ts` has the requests.
 // After `sh build.sh 3.6.5 next`, the search also upgrades them to that release.
 import { existsSync } from 'node:fs';
-import { consensus, defineConfig, defineService, type Json } from 'pitchpole';
+import { consensus, defineConfig, defineService } from 'pitchpole';
 import { client, hooks } from './api.ts';
 
 const next = new URL('next', import.meta.url);
@@ -29,10 +29,7 @@ const etcd = defineService({
   }),
   newMember: { environment: { ETCD_INITIAL_CLUSTER_STATE: 'existing' } },
   ...(existsSync(next) && { upgrade: { mounts: [{ from: next, to: '/app' }] } }),
-  async inspect(address) {
-    const response = await fetch(`http://${address}/v3/maintenance/status`, { method: 'POST' });
-    return (await response.json()) as Json;
-  },
+  inspect: 'POST /v3/maintenance/status',
   leads: ({ leader, header, raftTerm }) =>
     leader !== undefined && leader === Object(header).member_id && { term: Number(raftTerm) },
   progress: ({ raftAppliedIndex }) => Number(raftAppliedIndex),

@@ -13,7 +13,7 @@ import { mistake, preview, requireFunction } from './mistakes.ts';
 export interface ServiceStatus extends Pick<System, 'assemble' | 'ready'> {
   /** An HTTP path that returns 2xx when a client node is ready, such as `/health`. `ready` takes precedence. */
   readonly health?: string;
-  /** An HTTP path that returns a client node's state as JSON, such as `/status`, or a function that fetches the state. */
+  /** An HTTP path that returns a client node's state as JSON, such as `/status` or `POST /status`, or a function that fetches the state. A path is faster in the simulator. */
   readonly inspect?: string | System['inspect'];
   /**
    * Returns `{ term }` if a node with this state considers itself the leader, or `true` if the service has no terms. Faults can
@@ -121,8 +121,15 @@ const untilFormed =
 
 const timeoutMs = 1000;
 
+/** `/status`, or `POST /status` */
+function targetOf(address: string, path: string): { readonly method: string; readonly url: URL } {
+  const plain = path.replace(/^POST /, '');
+  return { method: plain === path ? 'GET' : 'POST', url: new URL(`http://${address}${plain}`) };
+}
+
 async function request(address: string, path: string): Promise<Response> {
-  const response = await fetch(`http://${address}${path}`, { signal: AbortSignal.timeout(timeoutMs) });
+  const { method, url } = targetOf(address, path);
+  const response = await fetch(url, { method, signal: AbortSignal.timeout(timeoutMs) });
   if (response.ok) return response;
   await response.body?.cancel();
   throw new Error(`${path} returned HTTP ${response.status}`);
@@ -133,7 +140,8 @@ const stateAt = (path: string) => async (address: string) => (await (await reque
 const plainStateAt =
   (path: string, connection: PlainConnection): Inspect =>
   async (address) => {
-    const reply = await sendPlain(connection, new URL(`http://${address}${path}`), { headers: {}, timeoutMs });
+    const { method, url } = targetOf(address, path);
+    const reply = await sendPlain(connection, url, { method, headers: {}, timeoutMs });
     if (reply.ok) return JSON.parse(await reply.text()) as Json;
     // Only `fetch` follows redirects.
     if (reply.status < 400) return stateAt(path)(address);

@@ -71,6 +71,7 @@ export function coverageOf(search: Search, abilities: Abilities): SearchCoverage
       ...goalsOfPower(faults),
       ...goalsOfReads(search),
       ...goalsOfWatches(search),
+      ...goalsOfProgress(search),
       ...goalsOfRedeployment(search, abilities),
       ...goalsOfHooks(hooks),
     ]),
@@ -113,6 +114,9 @@ const goalsOfReads = ({ generation, readUntil, tally }: Search): Goal[] => [
   // Never listed as reached, so that no other trial makes up for a node that may be stuck.
   ...tally.unanswered.map((node): Goal => [`${node} did not answer the last audit`, false]),
 ];
+
+const goalsOfProgress = ({ cluster, tally }: Search): Goal[] =>
+  cluster.hasProgress ? [['the `progress` of the followers was never compared with that of a leader', tally.of('audits', 'of progress') > 0]] : [];
 
 const goalsOfWatches = ({ generation, tally }: Search): Goal[] =>
   generation.watchedNodes === undefined ? [] : [['no watch received an event', tally.of('watches', 'with events') > 0]];

@@ -261,6 +261,8 @@ export interface Cluster extends ClusterMethods {
   readonly calls?: Calls;
   /** The stubs of outside providers, with the requests that they have received. Only present if the service has any. */
   readonly stubs?: Stubs;
+  /** Set if `inspect` gives the metric `progressMetric`. */
+  readonly hasProgress?: true;
   /** Only present if the service has `upgrade` or `newMember`. */
   readonly redeployment?: Redeployment;
   /** Membership changes. Only present if `can` has `membership`. */

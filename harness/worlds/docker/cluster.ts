@@ -143,6 +143,7 @@ export function createCluster(parts: ClusterParts): Cluster {
     inject,
     ...methodsOf(inject),
     ...ofProcesses,
+    ...(target.progress && { hasProgress: true }),
     ...traps,
     activities: activitiesOf({ line: parts.lines, ...(can.has('crash-point') && { file: files }) }),
     ...(membership === undefined

@@ -79,6 +79,7 @@ export function fakeGroup(flaws: Flaws = {}): FakeGroup {
   const cluster = {
     world: 'sim',
     nodes,
+    hasProgress: progressOf !== undefined,
     restart: async () => undefined,
     inspect: async (node: NodeId) => ({ metrics: { progress: progressOf?.(node, time) } }),
     async inject({ kind, nodes: hit }: { kind: string; nodes: NodeId[] }) {
@@ -92,7 +93,6 @@ export function fakeGroup(flaws: Flaws = {}): FakeGroup {
     ...empty,
     header: { ...header, revision: currentRevision, load: { recoverWithin: seconds(60) } },
     events: notes,
-    observations: progressOf === undefined ? [] : [{ metrics: { progress: 0 } }],
   };
   const search = {
     cluster,

@@ -56,8 +56,7 @@ export async function awaitStableLeader(round: RoundState, since: Nanos): Promis
 export async function awaitFollowers(round: RoundState): Promise<void> {
   const { search } = round;
   const limit = limitOf(search);
-  const hasProgress = search.soFar().observations.some(({ metrics }) => metrics?.[progressMetric] !== undefined);
-  if (limit !== undefined && hasProgress) await despiteBackoff(search, pollFollowers(round, limit));
+  if (limit !== undefined && search.cluster.hasProgress) await despiteBackoff(search, pollFollowers(round, limit));
 }
 
 async function pollFollowers(round: RoundState, limit: Nanos): Promise<void> {
