@@ -116,7 +116,14 @@ const goalsOfReads = ({ generation, readUntil, tally }: Search): Goal[] => [
 ];
 
 const goalsOfProgress = ({ cluster, tally }: Search): Goal[] =>
-  cluster.hasProgress ? [['the `progress` of the followers was never compared with that of a leader', tally.of('audits', 'of progress') > 0]] : [];
+  cluster.hasProgress
+    ? [
+        [
+          'the `progress` of the followers was never compared with that of a leader',
+          tally.of('audits', 'of progress') > 0,
+        ],
+      ]
+    : [];
 
 const goalsOfWatches = ({ generation, tally }: Search): Goal[] =>
   generation.watchedNodes === undefined ? [] : [['no watch received an event', tally.of('watches', 'with events') > 0]];

@@ -18,7 +18,10 @@ export const servers: Readonly<Record<string, Server>> = {
   consul: conda('consul=1.7.3'),
   couchdb: conda('couchdb=3.3.1'),
   dqlite: debian('go-dqlite'),
-  galera: { ...debian('mariadb-server', 'galera-4', 'rsync', 'diffutils', 'iproute2', 'lsof'), fails: /lost-write|no-recovery/ },
+  galera: {
+    ...debian('mariadb-server', 'galera-4', 'rsync', 'diffutils', 'iproute2', 'lsof'),
+    fails: /lost-write|no-recovery/,
+  },
   garage: conda('garage=2.2.0'),
   gunicorn: debian('gunicorn', 'python3'),
   kafka: {

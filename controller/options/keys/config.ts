@@ -103,7 +103,7 @@ const system = shapeOf<System & ComposeSystem>({
   isolated: 0,
   stubs: checkedElsewhere,
   container: 0,
-  changes: 0,
+  changes: checkedElsewhere,
   helpers: 0,
   programs: 0,
   inspect: 0,
