@@ -177,6 +177,11 @@ it('is partial if a hook never succeeds', async () => {
   expect(untestedOf(verdicts)).toContain('the hook `maintain` never succeeded');
 });
 
+it('is partial if a hook is never called', async () => {
+  const { verdicts } = await play(roundOf('read'), {}, { maintain: { wipe: async () => {} } });
+  expect(untestedOf(verdicts)).toContain('the hook `maintain.wipe` never succeeded');
+});
+
 it('is partial if --duration is too short for each kind of round', async () => {
   const { valid, verdicts } = await run({ duration: seconds(1) });
   expect(valid).toBe('valid');

@@ -3,6 +3,7 @@
 import { takeoversOf } from '../../checkers/coordination/leadership.ts';
 import { isOk } from '../../harness/core/measure/outcomes.ts';
 import { loadOperations } from '../../harness/core/measure/phases.ts';
+import { runsWith } from '../../harness/core/model/revision.ts';
 import { type HookOutcome, hookFault, hookOutcomeNote } from '../../harness/core/model/steps.ts';
 import type { Fault, NodeId } from '../../harness/core/model/types.ts';
 import type { SearchCoverage } from '../../harness/core/search/coverage.ts';
@@ -73,7 +74,7 @@ export function coverageOf(search: Search, abilities: Abilities): SearchCoverage
       ...goalsOfWatches(search),
       ...goalsOfProgress(search),
       ...goalsOfRedeployment(search, abilities),
-      ...goalsOfHooks(hooks),
+      ...goalsOfHooks(hooks, runsWith('uncalledHooks', history.header) ? hooksToCall(search, abilities) : []),
     ]),
     remarks: [
       ...(sites.watched.size > 0 && seen === 0 ? [`no crash site, because ${describeNoFiles(search)}`] : []),
@@ -147,11 +148,18 @@ function goalsOfRedeployment({ cluster: { redeployment }, tally }: Search, { mov
   return goals.filter((goal) => goal !== false);
 }
 
-const goalsOfHooks = (calls: readonly HookOutcome[]): Goal[] =>
-  groupsOf(calls, ({ action }) => action).map((same) => [
-    describeFailedHook(same[0].action),
-    same.some(({ type }) => type === 'ok'),
+function hooksToCall({ generation, clientNodes }: Search, { hooks, moves }: Abilities): string[] {
+  const atSites = clientNodes.flatMap((node) => Object.keys(generation.crashes.hooksAt?.(node) ?? {}));
+  return [...hooks, ...atSites, ...(moves.includes('change-members') ? ['leave', 'join'] : [])];
+}
+
+function goalsOfHooks(calls: readonly HookOutcome[], wanted: readonly string[]): Goal[] {
+  const actions = new Set([...calls.map(({ action }) => action), ...wanted]);
+  return [...actions].map((action) => [
+    describeFailedHook(action),
+    calls.some((call) => call.action === action && call.type === 'ok'),
   ]);
+}
 
 export const describeFailedHook = (action: string): string => `the hook \`${action}\` never succeeded`;
 

@@ -69,6 +69,8 @@ const firstRevisionWith = {
   privateAddresses: 5,
   /** A round ends only when its group has settled. */
   settling: 5,
+  /** A search is partial if it never called one of its hooks. */
+  uncalledHooks: 5,
 };
 
 export const runsWith = (
