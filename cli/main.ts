@@ -31,8 +31,8 @@ if (command === 'run') (await import('./tune-v8.ts')).tuneForSuites();
 const interruption = new AbortController();
 const brokenPipeExitCode = 128 + constants.signals.SIGPIPE;
 let signalExitCode: number = exitCodes.interrupted;
-/** A signal to the process group may arrive twice within this time, because npm passes on its own. */
-const echoMs = isLaunchedByNpm(process.env) ? 500 : 0;
+/** A signal to the process group may arrive twice within this time, because npm and `timeout` pass on their own. */
+const echoMs = isLaunchedByNpm(process.env) ? 500 : 100;
 /** The simulator replaces `performance.now`. */
 const now = performance.now.bind(performance);
 let firstSignalAt: number | undefined;

@@ -139,13 +139,23 @@ describe('an interruption', () => {
     expect(status).toBe(69);
   });
 
+  it('by two signals at once, as from `timeout`, still writes the report', async () => {
+    const { child, ended, waitForOutput: said } = start(['run', 'consensus', '--seeds', '100000'], folder);
+    await said('base seed');
+    // Two equal signals could arrive as one.
+    child.kill('SIGINT');
+    child.kill('SIGTERM');
+    expect((await ended).out).toContain('index.html');
+  });
+
   it('by a second signal exits immediately', async () => {
     const { child, ended, waitForOutput: said } = start(['run', 'consensus', '--seeds', '100000'], folder);
     await said('base seed');
     child.kill('SIGINT');
     await said('again to stop at once');
-    child.kill('SIGINT');
-    expect((await ended).code).toBe(130);
+    // A signal that follows at once counts as the same one.
+    const impatience = setInterval(() => child.kill('SIGINT'), 20);
+    expect((await ended.finally(() => clearInterval(impatience))).code).toBe(130);
   });
 });
 
