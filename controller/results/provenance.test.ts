@@ -32,3 +32,10 @@ test('the report names the images with their IDs, and the variables', () => {
     'secrets (not recorded)': 'DB_PASSWORD',
   });
 });
+
+test('a mount shows its contents before and after an upgrade', () => {
+  const mounts = [image('/app', 'a', 'n1'), image('/app', 'b', 'n1 after upgrade')];
+  expect(describeProvenance([{ linux: { mounts, cpuFeatures: '' } }])['mount /app']).toBe(
+    `sha256:${'a'.repeat(64)} (n1); sha256:${'b'.repeat(64)} (n1 after upgrade)`,
+  );
+});

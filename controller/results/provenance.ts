@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { Finding } from '../../harness/core/model/finding.ts';
 import type { Provenance, UsedImage } from '../../harness/core/model/types.ts';
 import { defined } from '../../harness/core/util/defined.ts';
+import { groupsOf } from '../../harness/core/util/groups.ts';
 import { mergeVariables, recordVariables } from '../../harness/core/util/secrets.ts';
 import { assignments, shellWord } from '../../harness/core/util/shell.ts';
 import { latestRun, readSuite } from '../../harness/histories/store.ts';
@@ -49,11 +50,20 @@ export function describeProvenance(records: readonly (Provenance | undefined)[])
         `${id} (${users(name) || 'upgrade'})${origin === undefined ? '' : `, ${origin}`}`,
       ]),
     ),
-    ...Object.fromEntries(all.flatMap(({ linux }) => linux?.mounts ?? []).map(({ name, id }) => [`mount ${name}`, id])),
+    ...describeMounts(all.flatMap(({ linux }) => linux?.mounts ?? [])),
     ...defined({ 'CPU features': all.find(({ linux }) => linux !== undefined)?.linux?.cpuFeatures }),
     ...(variables.length === 0 ? {} : { variables: variables.join(' ') }),
     ...(secrets.length === 0 ? {} : { 'secrets (not recorded)': secrets.join(' ') }),
   };
+}
+
+/** One path may have several contents, as before and after an upgrade. Each then names its containers. */
+function describeMounts(mounts: readonly UsedImage[]): Record<string, string> {
+  const entries = groupsOf(mounts, ({ name }) => name).map((same) => {
+    const contents = new Set(same.map(({ id, containers }) => `${id} (${containers.join(', ')})`));
+    return [`mount ${same[0].name}`, same.every(({ id }) => id === same[0].id) ? same[0].id : [...contents].join('; ')];
+  });
+  return Object.fromEntries(entries);
 }
 
 /** One sentence for each difference. Empty if nothing was recorded, as in the histories of older versions. */

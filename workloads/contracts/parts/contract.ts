@@ -114,8 +114,9 @@ function functionsOf(
       return functionsOf(owner, field, named, Object.fromEntries(Object.keys(named).map((key) => [key, rule])));
     }
     if (perform === undefined && (isHook || rule.isOptional)) return [];
+    const wanted = rule.mayBeSeveral && !name.includes('.') ? 'a function, or an object of functions,' : 'a function';
     throw mistake(
-      `${owner} needs a function as \`${field}.${name}\`${perform === undefined ? '' : `, not ${preview(perform)}`}.`,
+      `${owner} needs ${wanted} as \`${field}.${name}\`${perform === undefined ? '' : `, not ${preview(perform)}`}.`,
       `Write an async function that ${rule.returns === undefined ? 'sends the request' : `returns ${rule.returns.description}`}.`,
     );
   });
