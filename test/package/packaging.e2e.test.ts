@@ -47,6 +47,8 @@ describe('from its own tarball, without any install script', () => {
     // The guides start from the examples.
     expect(strays.map(({ path }) => path).sort()).toEqual([
       'examples/checkout/pitchpole.config.ts',
+      'examples/etcd/api.ts',
+      'examples/etcd/operations.config.ts',
       'examples/etcd/pitchpole.config.ts',
       'examples/payouts/pitchpole.config.ts',
       'examples/raft/pitchpole.config.ts',

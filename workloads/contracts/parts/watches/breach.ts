@@ -2,7 +2,7 @@
 import { counted, truncate } from '#harness/core/measure/format';
 import type { Operation } from '#harness/core/model/types';
 import type { Anomaly, ExcerptRow } from '#harness/core/model/verdict';
-import type { Received } from '../../../search/play/watches.ts';
+import type { Received } from '#workloads/search/play/watches';
 import { endOf, type Watch } from './evidence.ts';
 
 export interface Breach {

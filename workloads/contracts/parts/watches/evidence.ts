@@ -2,7 +2,7 @@
 import { isOk } from '#harness/core/measure/outcomes';
 import type { Json, Nanos, Operation } from '#harness/core/model/types';
 import { groupBy } from '#harness/core/util/groups';
-import { type Received, receivedBy } from '../../../search/play/watches.ts';
+import { type Received, receivedBy } from '#workloads/search/play/watches';
 
 export interface Watch {
   readonly operation: Operation;

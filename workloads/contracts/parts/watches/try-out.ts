@@ -4,7 +4,7 @@ import { milliseconds, seconds } from '#harness/core/model/define';
 import type { StepControls } from '#harness/core/model/steps';
 import type { Operation } from '#harness/core/model/types';
 import { Refusal } from '#harness/core/util/errors';
-import { receivedBy } from '../../../search/play/watches.ts';
+import { receivedBy } from '#workloads/search/play/watches';
 
 const firstWait = milliseconds(50);
 const longestWait = seconds(4);
