@@ -179,7 +179,7 @@ it('is partial if a hook never succeeds', async () => {
 
 it('is partial if a hook is never called', async () => {
   const { verdicts } = await play(roundOf('read'), {}, { maintain: { wipe: async () => {} } });
-  expect(untestedOf(verdicts)).toContain('the hook `maintain.wipe` never succeeded');
+  expect(goalsIn(verdicts)['the hook `maintain.wipe` never succeeded']).toBe(false);
 });
 
 it('is partial if --duration is too short for each kind of round', async () => {
