@@ -178,8 +178,8 @@ it('is partial if a hook never succeeds', async () => {
 });
 
 it('is partial if a hook is never called', async () => {
-  const { verdicts } = await play(roundOf('read'), {}, { maintain: { wipe: async () => {} } });
-  expect(goalsIn(verdicts)['the hook `maintain.wipe` never succeeded']).toBe(false);
+  const { history } = await play(roundOf('read'), {}, { maintain: { wipe: async () => {} } });
+  expect(searchCoverageOf(history)?.goals['the hook `maintain.wipe` never succeeded']).toBe(false);
 });
 
 it('is partial if --duration is too short for each kind of round', async () => {
