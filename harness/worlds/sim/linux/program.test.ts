@@ -142,7 +142,10 @@ describe.skipIf(lacksLinux('simulated Linux programs'))('a Linux program', { tim
     });
   });
 
-  test('ends the run if a thread counts for ever', async () => {
-    await expect(runCase(['count_for_ever'])).rejects.toThrow('A thread of n1 spins');
+  test('lets other threads run if one counts for ever, and then ends the run', async () => {
+    const lines: string[] = [];
+    const run = runCase(['count_for_ever'], { logCall: (line) => lines.push(line) });
+    await expect(run).rejects.toThrow('A thread of n1 spins');
+    expect(lines.filter((line) => line.includes('getppid'))).not.toEqual([]);
   });
 });

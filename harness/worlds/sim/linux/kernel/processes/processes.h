@@ -134,6 +134,7 @@ typedef struct Thread {
   File *used_files[2];
   unsigned long calls_since_wait;
   unsigned yields, spins, readings; // in a row
+  bool counts_in_spin;              // whether its registers changed in the last of those spins
 
   uint64_t mask, saved_mask, awaited_signals;
   bool has_saved_mask;
@@ -159,6 +160,7 @@ typedef enum { SPIN_STEP_AGAIN, SPIN_PREEMPT, SPIN_NOT_FOUND } SpinStep;
 typedef struct {
   // Hashes of the general and vector registers, and of the general ones with the flags.
   uint64_t registers, with_flags;
+  uint64_t place;   // a hash of the instruction pointer and the stack pointer
   bool tests_flags; // whether the next instruction is a conditional one
 } SpinState;
 void start_spin_timer(void);

@@ -7,12 +7,17 @@
 //
 // A loop may also add to a counter in memory that decides nothing, as MongoDB does for its statistics. It is stopped
 // all the same, since the run could not go on otherwise. The value of that counter then depends on real time.
+//
+// A loop that counts in its registers, as a JVM's interpreter does for its compiler, cannot be told from a long
+// computation. It is stopped only at the limit of CPU time, and then only its instructions must repeat.
 #include "processes.h"
 
 #define TICK (10 * MILLISECOND)
 // `halts.ts` and the manual state these limits.
 #define MAX_CPU_TIME (10 * SECOND)
 #define MAX_SPINS 100
+// After that CPU time, the loop is looked for at each tick, for this long.
+#define LAST_LOOK_TIME SECOND
 
 #define MAX_LOOP_LENGTH 4000U
 // A step takes microseconds, so a short computation is only examined for a short loop.
@@ -34,7 +39,7 @@ static struct {
   SpinState *states;
   // For each step, how many of the last states equal the first ones, as in the search of Knuth, Morris and Pratt.
   unsigned *overlaps;
-  bool has_counter;
+  bool has_counter, ignores_registers;
   const SpinState *stop;
 } loop;
 
@@ -46,9 +51,14 @@ void start_spin_timer(void) {
 bool suspects_spin(void) {
   silent_ticks = call_count == calls_at_last_tick ? silent_ticks + 1 : 0;
   calls_at_last_tick = call_count;
-  if (silent_ticks * TICK >= MAX_CPU_TIME) halt(HALT_SPINS, 0);
+  if (silent_ticks * TICK >= MAX_CPU_TIME + LAST_LOOK_TIME) halt(HALT_SPINS, 0);
   loop.count = 0;
   loop.stop = NULL;
+  loop.ignores_registers = silent_ticks * TICK >= MAX_CPU_TIME || (current->spins > 0 && current->counts_in_spin);
+  if (loop.ignores_registers) {
+    loop.limit = MAX_LOOP_LENGTH;
+    return true;
+  }
   // Stepping is slow, so a long computation is examined less and less often.
   bool is_power_of_two = (silent_ticks & (silent_ticks - 1)) == 0;
   if (silent_ticks >= 2 && is_power_of_two) {
@@ -106,6 +116,7 @@ static const SpinState *choose_stop(unsigned period) {
 }
 
 SpinStep follow_spin(SpinState state) {
+  if (loop.ignores_registers) state.registers = state.with_flags = state.place;
   if (loop.stop != NULL) {
     if (rank_of(&state) == rank_of(loop.stop)) return SPIN_PREEMPT;
     return loop.count-- > 0 ? SPIN_STEP_AGAIN : SPIN_NOT_FOUND;
@@ -123,6 +134,7 @@ void preempt_spinner(void) {
   if (current->spins == MAX_SPINS) halt(HALT_SPINS, 0);
   LOG(LOG_SPIN, 0);
   silent_ticks = 0;
+  current->counts_in_spin = loop.ignores_registers;
   block(NULL, after(FIRST_PAUSE << MIN(current->spins, PAUSE_DOUBLINGS)), UNINTERRUPTIBLE);
   current->spins++;
   deliver_signals(false);

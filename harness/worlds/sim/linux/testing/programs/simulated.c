@@ -92,7 +92,15 @@ CASE(await_tick) {
   }
 }
 
+static void *mark_later(void *unused) {
+  usleep(1000);
+  getppid();
+  return unused;
+}
+
 CASE(count_for_ever) {
+  pthread_t other;
+  pthread_create(&other, NULL, mark_later, NULL);
   for (;;) is_released++;
 }
 
