@@ -13,7 +13,7 @@ const eventOf = ({ key, value, mod_revision }: KeyValue): WatchEvent => ({
   version: mod_revision,
 });
 
-export const client: ConsensusOptions['client'] = {
+export const client = {
   write: ({ key, input, post }) => post('/v3/kv/put', { key: encoded(key), value: encoded(input) }),
   delete: ({ key, post }) => post('/v3/kv/deleterange', { key: encoded(key) }),
   async read({ key, post }) {
@@ -42,7 +42,7 @@ export const client: ConsensusOptions['client'] = {
       }
     }
   },
-};
+} satisfies ConsensusOptions['client'];
 
 const urlOf = (node: string): string => `http://${node}:2380`;
 
@@ -52,7 +52,7 @@ async function memberOf(post: Post, node: string): Promise<Member | undefined> {
 }
 
 // A hook is repeated if its answer was lost, so each looks at the members first.
-export const hooks: ConsensusOptions['hooks'] = {
+export const hooks = {
   transfer: async ({ input, post }) =>
     post('/v3/maintenance/transfer-leadership', { targetID: (await memberOf(post, input))?.ID }),
   async leave({ input, post }) {
@@ -79,4 +79,4 @@ export const hooks: ConsensusOptions['hooks'] = {
       await post('/v3/auth/role/delete', { role: 'reader' });
     },
   },
-};
+} satisfies ConsensusOptions['hooks'];

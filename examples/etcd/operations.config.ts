@@ -3,35 +3,19 @@
 import { existsSync } from 'node:fs';
 import { consensus, defineConfig, defineService } from 'pitchpole';
 import { client, hooks } from './api.ts';
+import { members } from './members.ts';
 
 const next = new URL('next', import.meta.url);
 
 const etcd = defineService({
-  name: 'kv',
-  nodes: 3,
+  ...members,
   container: (node, nodes) => ({
-    image: 'node:lts-slim', // any image runs a static binary
-    mounts: [{ from: new URL('bin', import.meta.url), to: '/app' }],
-    command: [
-      '/app/etcd',
-      `--name=${node}`,
-      '--data-dir=/data/etcd',
-      '--listen-peer-urls=http://0.0.0.0:2380',
-      '--listen-client-urls=http://0.0.0.0:2379',
-      `--initial-advertise-peer-urls=http://${node}:2380`,
-      `--advertise-client-urls=http://${node}:2379`,
-      `--initial-cluster=${nodes.map((peer) => `${peer}=http://${peer}:2380`)}`,
-    ],
+    ...members.container(node, nodes),
     // Low thresholds, so that a short trial takes snapshots and sends them.
     environment: { ETCD_SNAPSHOT_COUNT: '20', ETCD_SNAPSHOT_CATCHUP_ENTRIES: '5' },
-    ports: [2379],
-    dataFolder: '/data',
   }),
   newMember: { environment: { ETCD_INITIAL_CLUSTER_STATE: 'existing' } },
   ...(existsSync(next) && { upgrade: { mounts: [{ from: next, to: '/app' }] } }),
-  inspect: 'POST /v3/maintenance/status',
-  leads: ({ leader, header, raftTerm }) =>
-    leader !== undefined && leader === Object(header).member_id && { term: Number(raftTerm) },
   progress: ({ raftAppliedIndex }) => Number(raftAppliedIndex),
   implements: consensus({ electionTimeout: '2s', survives: 'power-loss', client, hooks }),
 });

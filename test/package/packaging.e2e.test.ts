@@ -48,6 +48,7 @@ describe('from its own tarball, without any install script', () => {
     expect(strays.map(({ path }) => path).sort()).toEqual([
       'examples/checkout/pitchpole.config.ts',
       'examples/etcd/api.ts',
+      'examples/etcd/members.ts',
       'examples/etcd/operations.config.ts',
       'examples/etcd/pitchpole.config.ts',
       'examples/payouts/pitchpole.config.ts',
