@@ -34,7 +34,7 @@ export const recipeOf = (one: Case, release: Release): ImageRecipe => ({
 });
 
 export function install(one: Case, release: Release): Installed {
-  const { name, folder, KIND, SERVER, CLIENT, FROM_SOURCE, JAVA } = one;
+  const { name, folder, KIND, SERVER, CLIENT, FROM_SOURCE, JAVA, NEXT } = one;
   const packages = packagesOf(one, release);
   const digest = createHash('sha256')
     .update([...packages, ...CLIENT].join(' '))
@@ -80,6 +80,10 @@ export function install(one: Case, release: Release): Installed {
     writeFileSync(marker, '');
   }
   if (KIND === 'go') run('go', 'build', '-mod=mod', '-buildvcs=false', '-o', 'server', '.');
+  if (NEXT.length > 0) {
+    const { app: next } = install({ ...one, name: `${name}-next`, FIXED: NEXT, NEXT: [] }, 'fixed');
+    cpSync(join(next, 'server'), join(root, 'next/server'));
+  }
   if (KIND === 'cargo') {
     run('cargo', 'build', '--release', '--target-dir', '../target');
     cpSync(join(root, 'target/release/server'), join(app, 'server'));

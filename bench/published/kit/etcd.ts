@@ -1,5 +1,13 @@
 /** What the cases of etcd share: its containers, and its keys as registers. */
-import { type Contract, consensus, defineService, type Json, type SystemContainer, type Target } from 'pitchpole';
+import {
+  type Contract,
+  consensus,
+  defineService,
+  type Json,
+  type Service,
+  type SystemContainer,
+  type Target,
+} from 'pitchpole';
 import { go } from './containers.ts';
 
 type Hooks = NonNullable<Parameters<typeof consensus>[0]['hooks']>;
@@ -14,17 +22,24 @@ function withFlags(program: typeof go, node: string, nodes: readonly string[]): 
   return { ...program(...flags.split(/\s+/)), ports: [2379], dataFolder: '/data' };
 }
 
+/** Starts etcd with a snapshot after every 20 entries. */
+export const withSnapshots =
+  (program: typeof go): typeof go =>
+  (...flags) =>
+    program(...flags, '--snapshot-count', '20');
+
 /** @param program starts etcd with these flags */
-export const threeMembers = (contract: Contract, program = go): Target =>
+export const threeMembers = (contract: Contract, program = go, more: Partial<Service> = {}): Target =>
   defineService({
     name: 'service',
     nodes: 3,
     container: (node, nodes) => withFlags(program, node, nodes),
     inspect: async (at) =>
-      (await fetch(`http://${at}/v3/maintenance/status`, { method: 'POST' })).json() as Promise<Json>,
+      (await fetch(`http://${at}/v3/maintenance/status`, { method: 'POST', body: '{}' })).json() as Promise<Json>,
     leads: ({ leader, header, raftTerm }) =>
       !!leader && leader === Object(header).member_id && { term: Number(raftTerm) },
     implements: contract,
+    ...more,
   });
 
 export const cluster = (hooks: Hooks): Target =>
