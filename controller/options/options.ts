@@ -110,6 +110,7 @@ export const flagsOf = ({
   known: __,
   continuation: ___,
   isTrial: _isTrial,
+  tried: _tried,
   isShrunk: _isShrunk,
   rounds: _rounds,
   ...plain

@@ -112,6 +112,7 @@ const schemas: Readonly<Record<HistoryLine['t'], LineSchema>> = {
         stopEarly: optional(boolean),
         episode: optional(count),
         isTrial: optional(boolean),
+        tried: optional(recordOf(recordOf(count))),
         isShrunk: optional(boolean),
         known: optional(listOf(object({ anomaly: optional(string), finding: optional(string) }))),
         continuation: optional(object({ episode: count, elapsed: time })),

@@ -28,7 +28,7 @@ const trigger = variants<Trigger['on']>('on', {
 const crash = oneOf('kill', 'power');
 
 const move = variants<Move['do']>('do', {
-  leave: { by: oneOf('partition', 'pause', 'kill', 'power'), othersReturn: boolean },
+  leave: { by: oneOf('partition', 'pause', 'kill', 'power', 'stop'), othersReturn: boolean },
   return: {},
   restart: { by: crash },
   'restart-without': { by: crash },
@@ -41,6 +41,9 @@ const move = variants<Move['do']>('do', {
   silence: {},
   hook: { name: string },
   'change-members': { whom: optional(oneOf('leader', 'another')) },
+  roll: {},
+  'hang-disk': {},
+  flood: { count },
   upgrade: { back: boolean },
   damage: { by: oneOf('bit-flip', 'cut-short', 'wipe') },
   'crash-at-site': {},

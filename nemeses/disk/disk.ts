@@ -49,6 +49,7 @@ export const diskNemeses = {
    *
    * - `byMs`: Extra time per sync, in milliseconds. Default: 200.
    * - `metadata`: `yes` also delays each rename, link, removal and truncation. The simulator then skips the fault. Default: `no`.
+   * - `hangs`: `yes` also keeps each sync from ending until the fault does. Default: `no`.
    * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.
    * - `count`: Number of nodes to pick if `target` is `random` or a service. Default: 1.
    * - `spare`: `primary` excludes the primary from a random pick. Default: `nobody`.
@@ -59,6 +60,7 @@ export const diskNemeses = {
     kind: 'disk-slow',
     by: durationOption(options, 'byMs', 200),
     ...(choiceOption(options, 'metadata', ['no', 'yes'], 'no') === 'yes' && { metadata: true }),
+    ...(choiceOption(options, 'hangs', ['no', 'yes'], 'no') === 'yes' && { hangs: true }),
   })),
   /**
    * Syncs fail with EIO.

@@ -83,6 +83,37 @@ describe('written steps', () => {
     expect(crashes.filter((crash) => isActive(crash, write?.calledAt ?? 0))).toHaveLength(1);
   });
 
+  it('stop each node once in a rolling restart', async () => {
+    const turn: [Trigger, Role, Move] = [served, 'follower', { do: 'roll' }];
+    const { history, valid } = await play(roundOf('read', turn, turn, turn, turn));
+    const stopped = history.events.filter(({ kind }) => kind === 'stopped').map(({ node }) => node);
+    expect([stopped.toSorted(), valid]).toEqual([['n1', 'n2', 'n3'], 'valid']);
+  });
+
+  it('take no outage from disks that hang, and find the group serving when they go on', async () => {
+    const hang: [Trigger, Role, Move] = [{ on: 'time' }, 'follower', { do: 'hang-disk' }];
+    const { history, valid } = await play(roundOf('read', hang, hang, [served, 'all', { do: 'return' }]));
+    const [, second] = faultsOf(history);
+    const writes = history.operations.filter(
+      ({ action, completion }) => action === 'write' && completion.type === 'ok',
+    );
+    expect(second && second.until - second.from).toBeGreaterThan(seconds(0.5));
+    expect(writes.filter(({ returnedAt = 0 }) => second && isActive(second, returnedAt))).toEqual([]);
+    expect(valid).toBe('valid');
+  });
+
+  it('send a flood to the nodes that are present, and wait for it', async () => {
+    const flood: Move = { do: 'flood', count: 500 };
+    const { history, valid } = await play(roundOf('read', [served, 'leader', swap], [served, 'leader', flood]));
+    const [absence] = faultsOf(history);
+    const writes = history.operations.filter(({ action, key }) => action === 'write' && key?.startsWith('flood'));
+    expect(writes.filter(({ completion }) => completion.type === 'ok').length).toBeGreaterThanOrEqual(500);
+    expect(writes.every((one) => absence && isActive(absence, one.calledAt) && one.node !== absence.nodes[0])).toBe(
+      true,
+    );
+    expect(valid).toBe('valid');
+  });
+
   it('make the move although the trigger does not come, and count that', async () => {
     const { history } = await play(roundOf('read', [{ on: 'message', nth: 1_000_000 }, 'any', swap]));
     expect(searchCoverageOf(history)?.counts).toMatchObject({

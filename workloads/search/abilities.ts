@@ -1,12 +1,15 @@
 /** What the promises and the world let a search do. The generator draws only from this. */
 
+import { runsWith } from '../../harness/core/model/revision.ts';
 import type { StepControls } from '../../harness/core/model/steps.ts';
+import type { Tried } from '../../harness/core/model/types.ts';
 import type { Move, Trigger } from '../../harness/core/search/round.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
 import { canInject } from './faults.ts';
 import type { Generation } from './generation.ts';
 import { hasCrashSites } from './moves/crash-sites.ts';
 import { nodesToUpgrade } from './moves/redeploy.ts';
+import { nodesToStop } from './moves/roll.ts';
 import { reportsLeaders } from './play/leaders.ts';
 
 export interface Abilities {
@@ -37,6 +40,10 @@ export interface Abilities {
   /** The number of nodes that an upgrade has to reach. */
   readonly upgradedNodes: number;
   readonly toleratesRollback: boolean;
+  /** The number of nodes that a rolling restart has to reach. */
+  readonly stoppedNodes: number;
+  /** What the earlier trials of the search have done. */
+  readonly tried: Tried;
 }
 
 export function abilitiesOf(controls: StepControls, generation: Generation): Abilities {
@@ -46,7 +53,10 @@ export function abilitiesOf(controls: StepControls, generation: Generation): Abi
   const damages = replicas?.damages ?? [];
   const hooks = (replicas?.hooks ?? []).filter((name) => !['leave', 'addLearner', 'join'].includes(name));
   const upgradedNodes = nodesToUpgrade(controls, generation).length;
+  const stoppedNodes = nodesToStop(controls, generation).length;
   const isReplicated = replicas !== undefined && can.has('cut');
+  const { header } = controls.soFar();
+  const isOperated = runsWith('operatorMoves', header);
   const isPossible: Record<Move['do'], boolean> = {
     leave: isReplicated,
     return: true,
@@ -61,6 +71,9 @@ export function abilitiesOf(controls: StepControls, generation: Generation): Abi
     silence: true,
     hook: hooks.length > 0,
     'change-members': replicas?.hooks?.includes('leave') === true,
+    roll: isOperated && stoppedNodes > 0,
+    'hang-disk': isOperated && isReplicated && replicas.electsLeader && can.has('disk-slow'),
+    flood: isOperated && isReplicated && replicas.floodAt !== undefined,
     upgrade: upgradedNodes > 0,
     damage: damages.length > 0,
     'crash-at-site': hasCrashSites(controls, generation.crashes),
@@ -91,5 +104,7 @@ export function abilitiesOf(controls: StepControls, generation: Generation): Abi
     hooks,
     upgradedNodes,
     toleratesRollback: controls.cluster.redeployment?.toleratesRollback === true,
+    stoppedNodes,
+    tried: header.changed?.tried ?? {},
   };
 }

@@ -19,7 +19,7 @@ export class Tally {
   /** The nodes that used to serve reads, but did not answer the last audit. */
   unanswered: readonly NodeId[] = [];
 
-  count(heading: 'rounds' | 'moves' | 'triggers' | 'audits' | 'watches' | 'upgrades', item: string): void {
+  count(heading: 'rounds' | 'moves' | 'triggers' | 'audits' | 'watches' | 'upgrades' | 'floods', item: string): void {
     this.counts[heading] = { ...this.counts[heading], [item]: this.of(heading, item) + 1 };
   }
 
@@ -76,6 +76,7 @@ export function coverageOf(search: Search, abilities: Abilities): SearchCoverage
       ...goalsOfRedeployment(search, abilities),
       ...goalsOfHooks(hooks, runsWith('uncalledHooks', history.header) ? hooksToCall(search, abilities) : []),
     ]),
+    ...(seen > 0 && runsWith('operatorMoves', history.header) && { sites: sites.ledger.attempts() }),
     remarks: [
       ...(sites.watched.size > 0 && seen === 0 ? [`no crash site, because ${describeNoFiles(search)}`] : []),
       ...(sites.spared.size > 0 ? ['the crash sites that leave a `*.pid` file empty were left out'] : []),

@@ -32,12 +32,27 @@ export type Weights<Item extends string> = Readonly<Partial<Record<Item, number>
 export const weighted = <Item>(items: readonly Item[], weightOf: (item: Item) => number): Item[] =>
   items.flatMap((item) => Array.from({ length: weightOf(item) }, () => item));
 
+/** The share of draws that take what has been tried least, whatever its weight. */
+const leastTriedShare = 0.1;
+
+/**
+ * Picks one of the items, or sometimes the one that earlier trials have tried least. It takes equally many random
+ * numbers in both cases, so most trials of a search are the same as their seeds alone would give.
+ */
+export function pickOrLeastTried<Item>(random: Random, items: readonly Item[], triesOf: (item: Item) => number): Item {
+  const [usual, other] = [random.pick(items), random.pick([...new Set(items)])];
+  if (!random.chance(leastTriedShare)) return usual;
+  return items.reduce((least, item) => (triesOf(item) < triesOf(least) ? item : least), other);
+}
+
 /** Draws a few items by their weights, often only one. An item may come twice. */
 export function fewOf<Item extends string>(
   random: Random,
   weights: Weights<Item>,
   isAllowed: (item: Item) => boolean = () => true,
+  triesOf?: (item: Item) => number,
 ): Item[] {
   const all = weighted((Object.keys(weights) as Item[]).filter(isAllowed), (item) => weights[item] ?? 0);
-  return Array.from({ length: random.pick([1, 1, 2, 4]) }, () => random.pick(all));
+  const pick = (): Item => (triesOf === undefined ? random.pick(all) : pickOrLeastTried(random, all, triesOf));
+  return Array.from({ length: random.pick([1, 1, 2, 4]) }, pick);
 }

@@ -81,6 +81,8 @@ export interface Replicas {
   readonly electsLeader: boolean;
   /** Sends new writes that these nodes could serve without the others, at most one to each. */
   writeAt(nodes: readonly NodeId[]): readonly Promise<Operation | undefined>[];
+  /** Sends one of thousands of writes. Each writer, counted from 0, sends one at a time. Default: there are no such floods. */
+  floodAt?(node: NodeId, writer: number): Promise<Operation | undefined>;
   /** The longest that the replicas usually need to serve again after a fault. */
   readonly servesWithin: Nanos;
   /** How long to keep trying writes so that the rules can report an outage. Set if a connected majority must serve. */

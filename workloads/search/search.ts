@@ -45,7 +45,7 @@ export async function runSearch(controls: SearchControls, described: Generation)
     generation,
     leaders: followLeaders(controls),
     lines: new LogLines(),
-    sites: createSiteSearch(generation),
+    sites: createSiteSearch(generation, soFar().header.changed?.tried?.sites),
     tally: new Tally(),
     watchers: new Watchers(),
     readUntil: new Map(),

@@ -27,8 +27,8 @@ export type DiskFault =
   | { readonly kind: 'disk-full' }
   /** Writes fail with EROFS. */
   | { readonly kind: 'disk-read-only' }
-  /** Each sync takes `by` nanoseconds longer. */
-  | { readonly kind: 'disk-slow'; readonly by: Nanos; readonly metadata?: true }
+  /** Each sync takes `by` nanoseconds longer. With `hangs`, none ends before the heal. */
+  | { readonly kind: 'disk-slow'; readonly by: Nanos; readonly metadata?: true; readonly hangs?: true }
   /** Syncs fail with EIO. */
   | { readonly kind: 'disk-error'; readonly share: number }
   /** Syncs report success without making the data durable. */

@@ -71,6 +71,8 @@ const firstRevisionWith = {
   settling: 5,
   /** A search is partial if it never called one of its hooks. */
   uncalledHooks: 5,
+  /** The search stops nodes gracefully, lets disks hang, sends floods of writes, and tells later trials which crash sites it has tried. */
+  operatorMoves: 5,
 };
 
 export const runsWith = (

@@ -335,6 +335,9 @@ export interface Continuation {
   readonly elapsed: Nanos;
 }
 
+/** How often the earlier trials of a search have had each kind of round, move, hook and crash site. The next prefers the rare ones. */
+export type Tried = Readonly<Partial<Record<'rounds' | 'moves' | 'hooks' | 'sites', Readonly<Record<string, number>>>>>;
+
 /** The settings of a run that differ from its scenario. */
 export interface Changes {
   readonly nodes?: number;
@@ -347,6 +350,8 @@ export interface Changes {
   readonly episode?: number;
   /** The run is one of many in a search. Its seed decides how many rounds it has, and only all together must cover everything. */
   readonly isTrial?: boolean;
+  /** What the earlier trials of its search had done when it began. */
+  readonly tried?: Tried;
   /** The run plays shrunk steps. They may fail only with one timing, so a pass of them does not prove a fix. */
   readonly isShrunk?: boolean;
   /** The steps go on after these violations, because `knownFailures` accepts them. */

@@ -1,10 +1,11 @@
 /** What a search has tried. One short trial tries little, so the trials of a search are added up before anything is called untested. */
 import { formatCount } from '../measure/format.ts';
-import type { History } from '../model/types.ts';
+import type { History, Tried } from '../model/types.ts';
+import { defined } from '../util/defined.ts';
 
 export type SearchCoverage = {
   /** By a heading and an item, such as `{ faults: { kill: 3 } }`. */
-  readonly counts: Readonly<Record<string, Readonly<Record<string, number>>>>;
+  readonly counts: Readonly<Record<string, Counts>>;
   /**
    * Whether each goal was reached. The key is the message for a miss, such as "no read reached n2". A missed goal makes
    * a pass partial.
@@ -12,7 +13,14 @@ export type SearchCoverage = {
   readonly goals: Readonly<Record<string, boolean>>;
   /** Phrases for the summary that say what was not tested because the service does not promise it. */
   readonly remarks: readonly string[];
+  /** How often each crash site was waited for, by its activity and name. */
+  readonly sites?: Counts;
 };
+
+type Counts = Readonly<Record<string, number>>;
+
+export const triedIn = ({ counts: { rounds, moves, hooks }, sites }: SearchCoverage): Tried =>
+  defined({ rounds, moves, hooks, sites });
 
 /** The note that ends the rounds of a run. Data: a `SearchCoverage`. */
 export const coverageNote = 'search-coverage';
@@ -21,10 +29,13 @@ export const searchCoverageOf = ({ events }: Pick<History, 'events'>): SearchCov
   events.findLast(({ name }) => name === coverageNote)?.data as SearchCoverage | undefined;
 
 export const addCoverage = (a: SearchCoverage, b: SearchCoverage): SearchCoverage => ({
-  counts: merge(a.counts, b.counts, (some, others) => merge(some, others, (one, other) => one + other)),
+  counts: merge(a.counts, b.counts, addCounts),
   goals: merge(a.goals, b.goals, (one, other) => one || other),
   remarks: [...new Set([...a.remarks, ...b.remarks])],
+  ...((a.sites ?? b.sites) && { sites: addCounts(a.sites ?? {}, b.sites ?? {}) }),
 });
+
+const addCounts = (some: Counts, others: Counts): Counts => merge(some, others, (one, other) => one + other);
 
 export const missedGoals = ({ goals }: SearchCoverage): string[] => Object.keys(goals).filter((goal) => !goals[goal]);
 

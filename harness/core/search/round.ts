@@ -93,6 +93,12 @@ export type Move =
    * `leader` it removes that. With `another` it removes a second node, even while the first change is under way.
    */
   | { readonly do: 'change-members'; readonly whom?: 'leader' | 'another' }
+  /** A node that has not had its turn in this round is stopped gracefully, and starts again. */
+  | { readonly do: 'roll' }
+  /** The node's syncs do not end until it returns. */
+  | { readonly do: 'hang-disk' }
+  /** The nodes that are present get this many writes, as fast as they take them. The next step waits for that. */
+  | { readonly do: 'flood'; readonly count: number }
   /** The node is stopped, and starts from the next release. With `back`, it returns to the old one. */
   | { readonly do: 'upgrade'; readonly back: boolean }
   /** The node is stopped, its files are damaged or erased, and it gets time to catch up. */

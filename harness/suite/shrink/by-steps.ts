@@ -33,7 +33,7 @@ export async function shrinkBySteps(
   const { pool, base, options } = session;
   const { nodes, set, known } = options.overrides;
   const playing = (rounds: readonly Round[]): Overrides => ({
-    ...defined({ nodes, set, known }),
+    ...defined({ nodes, set, known, tried: history.header.changed?.tried }),
     isTrial: true,
     isShrunk: true,
     rounds,

@@ -27,7 +27,7 @@ export function trialsOnContainers(options: LiveOptions, width: number, run = ru
 
   /** Resolves to the message of a stall that has ended the run, and to undefined after an interruption or an error. */
   async function attempt(
-    { seed, ended, heartbeat }: TrialRequest,
+    { seed, tried, ended, heartbeat }: TrialRequest,
     duration: Nanos,
     repetition: number,
   ): Promise<RunResult | string | undefined> {
@@ -35,7 +35,7 @@ export function trialsOnContainers(options: LiveOptions, width: number, run = ru
     const errors: RunError[] = [];
     const own: LiveOptions = {
       ...options,
-      overrides: drawsRounds ? { ...overrides, duration } : overrides,
+      overrides: drawsRounds ? { ...overrides, duration, ...defined({ tried }) } : overrides,
       signal: AbortSignal.any([signal, ended]),
       errors,
       followsVerdict,

@@ -3,7 +3,8 @@ import { setMaxListeners } from 'node:events';
 import { anomaliesTitle, counted, formatCount, formatDuration } from '../../core/measure/format.ts';
 import { defaultLeastSuccess } from '../../core/measure/serving.ts';
 import type { DistinctFailure, RunResult, Search, Shard, ShrunkRun } from '../../core/model/finding.ts';
-import type { Nanos } from '../../core/model/types.ts';
+import type { Nanos, Tried } from '../../core/model/types.ts';
+import { triedIn } from '../../core/search/coverage.ts';
 import { failuresIn } from '../../core/search/failures.ts';
 import type { ProgramCode } from '../../core/search/reached-code.ts';
 import type { Round } from '../../core/search/round.ts';
@@ -49,6 +50,8 @@ export interface TrialRunner extends TrialStore {
 export interface TrialRequest {
   readonly seed: number;
   readonly timeLeft: Nanos;
+  /** Absent for the first trials, and for stored rounds. */
+  readonly tried?: Tried | undefined;
   /** In the simulator, a trial that passes is executed again, to see whether a failure would replay. */
   readonly twice?: boolean;
   /** Aborted when the search needs no further result. */
@@ -112,7 +115,8 @@ export async function searchByTrials(
     while (hasMore()) {
       const seed = seedOf(baseSeed, begun++ * shard.of + shard.index - 1);
       const twice = !hasDiffered && begun % repeatsEvery === 0;
-      const trial = await runner.perform({ seed, timeLeft: timeLeft(), twice, ended: end.signal, heartbeat });
+      const tried = plan.kind === 'timed' && totals.coverage.counts.rounds ? triedIn(totals.coverage) : undefined;
+      const trial = await runner.perform({ seed, timeLeft: timeLeft(), tried, twice, ended: end.signal, heartbeat });
       if (trial === undefined) return end.abort();
       totals = addTrials(totals, trial.totals);
       if ('run' in trial) add(trial);

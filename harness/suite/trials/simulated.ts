@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
 import type { RunResult } from '../../core/model/finding.ts';
-import type { Nanos } from '../../core/model/types.ts';
+import type { Changes } from '../../core/model/types.ts';
 import type { ProgramHits } from '../../core/model/world.ts';
 import { defined } from '../../core/util/defined.ts';
 import { seedText } from '../../core/util/random.ts';
@@ -32,11 +32,11 @@ export function simulatedTrials(pool: Pool, options: SimOptions, watchesCode = f
   const failedTrials = new Map<number, Trial>();
   const { overrides } = options;
   const drawsRounds = overrides.isTrial === true && (overrides.rounds ?? overrides.duration) === undefined;
-  /** The simulated time of each trial that was made longer, by its seed. */
-  const lengths = new Map<number, Nanos>();
+  /** What the earlier trials have decided about each one that is running or kept, by its seed. */
+  const adjustments = new Map<number, Pick<Changes, 'duration' | 'tried'>>();
   const optionsFor = (seed: number): SimOptions => ({
     ...options,
-    overrides: { ...overrides, ...defined({ duration: lengths.get(seed) }) },
+    overrides: { ...overrides, ...adjustments.get(seed) },
   });
   let peers = noEffort;
   const code = watchesCode ? new CodeLedger() : undefined;
@@ -45,9 +45,9 @@ export function simulatedTrials(pool: Pool, options: SimOptions, watchesCode = f
   return {
     width: pool.width,
     shortestTrial: 0,
-    async perform({ seed, timeLeft, twice = false, ended, heartbeat }) {
-      const length = drawsRounds ? lengthOfTrial(peers, timeLeft) : undefined;
-      if (length !== undefined) lengths.set(seed, length);
+    async perform({ seed, timeLeft, tried, twice = false, ended, heartbeat }) {
+      const duration = drawsRounds ? lengthOfTrial(peers, timeLeft) : undefined;
+      adjustments.set(seed, defined({ duration, tried }));
       // Until a trial has ended, the search has no other progress to show.
       const beat = (doing: string): unknown => ended.aborted || heartbeat(peers.trials === 0 ? doing : undefined);
       const own = createSession(pool, { ...optionsFor(seed), errors: [], heartbeat: beat });
@@ -64,6 +64,7 @@ export function simulatedTrials(pool: Pool, options: SimOptions, watchesCode = f
       if (trial.run.valid === 'invalid') failedTrials.set(trial.run.seed, trial);
       return saveFirstExecution(session, trial, nameOf(trial.run));
     },
+    discard: ({ seed }) => void adjustments.delete(seed),
     async keep(run) {
       // A run that was stopped has no hash, and would keep a worker busy again.
       if (run.hash === undefined && run.file !== undefined) return run;

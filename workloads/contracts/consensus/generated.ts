@@ -52,6 +52,7 @@ async function steps(group: Group, given: Given<Promises>): Promise<string> {
   await tryEachOperation(group, operate);
   if (given.has('watch')) await tryWatch(group, () => group.commit());
   const common = faultsAndHooks(group, createTransfers(group));
+  let floodWrites = 0;
   return runSearch(group, {
     ...common,
     operate,
@@ -59,6 +60,8 @@ async function steps(group: Group, given: Given<Promises>): Promise<string> {
     needsSingleFaults: given.promises.failoverWithin !== undefined || given.promises.stableLeader === true,
     replicas: {
       ...common.replicas,
+      // A few keys keep the audit short.
+      floodAt: (node, writer) => group.send({ action: 'write', key: `flood${writer}`, input: ++floodWrites, node }),
       provesOutageAfter: outageMargin * longestOutage(given),
       takesOverlappingChanges: true,
       toleratedDelay: given.promises.toleratedDelay,

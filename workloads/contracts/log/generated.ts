@@ -97,6 +97,7 @@ function replicasOf(log: Log): Replicas {
     hooks: membershipHooks.filter(log.has),
     writeAt: (nodes) =>
       clientNodes.filter((node) => nodes.includes(node)).map((node) => log.append(log.newValue(), node)),
+    floodAt: (node) => log.append(log.newValue(), node),
     readers: clientNodes,
     readNewest: (node) => log.poll(Number(soFar().operations.findLast(isAcknowledged)?.completion.output), node),
     async audit(nodes, since) {

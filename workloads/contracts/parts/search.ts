@@ -4,7 +4,7 @@ import { seconds } from '#harness/core/model/define';
 import { runsWith } from '#harness/core/model/revision';
 import type { StepControls } from '#harness/core/model/steps';
 import { defined } from '#harness/core/util/defined';
-import { nemesesOfChanges } from '../../search/faults.ts';
+import { nemesesOfSearch } from '../../search/faults.ts';
 import type { Generation } from '../../search/generation.ts';
 import { runSearch } from '../../search/search.ts';
 import { replayOldRun } from '../old-runs/episodes.ts';
@@ -37,8 +37,7 @@ export const generatedPattern = <Promises>(
       ...scenario,
       plan(given) {
         const plan = scenario.plan(given);
-        // Every search loses answers.
-        const nemeses = [...new Set([...(plan.nemeses ?? []), 'reset', ...nemesesOfChanges(given.service.changes)])];
+        const nemeses = [...new Set([...(plan.nemeses ?? []), ...nemesesOfSearch(given.service.changes)])];
         const steps: Plan['steps'] = (controls) =>
           plan.steps({ ...controls, ...defined({ maintenance: given.maintenance }) });
         return { ...plan, steps, nemeses, duration: defaultDuration, isOpenEnded: true, hasEpisodes: true };

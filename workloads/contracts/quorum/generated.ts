@@ -77,6 +77,7 @@ function replicasOf(store: Store): Replicas {
       const coordinators = clientNodes.filter((node) => nodes.includes(node) || !storage.includes(node));
       return coordinators.map((node) => ask({ action: 'write', key: randomKey(random), node }));
     },
+    floodAt: (node, writer) => ask({ action: 'write', key: `flood${writer}`, node }),
     readers: clientNodes,
     readNewest: (node) => ask({ action: 'read', key: newestKey(store), node }),
     async audit(nodes, since) {

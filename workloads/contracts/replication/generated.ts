@@ -87,6 +87,7 @@ function replicasOf(set: ReplicaSet, routing: Routing): Replicas {
     electsLeader: false,
     servesWithin: timeout,
     writeAt: () => [set.change(set.entryOf(routing.primary), set.newKey())],
+    floodAt: (_, writer) => set.change(set.entryOf(routing.primary), `flood${writer}`),
     readers: canReadCopies(set) || gateways.length === 0 ? members : gateways,
     readNewest: (node) => set.send({ action, key: newestKey(set), input: null, node }),
     audit: (nodes, since) => compareReplicas(set, nodes, readsToAudit(set, since, { write: action })),

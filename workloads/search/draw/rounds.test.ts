@@ -20,6 +20,8 @@ const least: Abilities = {
   damages: [],
   upgradedNodes: 0,
   toleratesRollback: false,
+  stoppedNodes: 0,
+  tried: {},
   hooks: [],
 };
 const most: Abilities = {
@@ -38,11 +40,15 @@ const most: Abilities = {
     'damage',
     'crash-at-site',
     'fault',
+    'roll',
+    'hang-disk',
+    'flood',
   ],
   faults: [{ kind: 'kill', choice: 0, restarts: true }],
   electsLeader: true,
   crashes: ['kill', 'power'],
   damages: ['wipe'],
+  stoppedNodes: 3,
   hooks: ['snapshot'],
 };
 
@@ -59,7 +65,10 @@ it.each([
   expect(new Set(steps.map(({ trigger }) => trigger.on))).toEqual(new Set(abilities.triggers));
   expect(new Set(steps.map(({ move }) => move.do))).toEqual(new Set(abilities.moves));
   const nemeses = steps.flatMap(({ move }) => ('by' in move ? move.by : []));
-  expect(new Set(nemeses)).toEqual(new Set(['partition', 'pause', ...abilities.crashes, ...abilities.damages]));
+  const stops = abilities.stoppedNodes > 0 ? ['stop'] : [];
+  expect(new Set(nemeses)).toEqual(
+    new Set(['partition', 'pause', ...stops, ...abilities.crashes, ...abilities.damages]),
+  );
 });
 
 it('draws plain data, and mostly one round for a trial', () => {
@@ -75,6 +84,18 @@ it('draws rounds that a history can store, and a misspelt step there is refused'
   expect(lines.flatMap((line) => problemOf(line) ?? [])).toEqual([]);
   const misspelt = JSON.parse(JSON.stringify(lines[0]).replace('"do":"', '"do":"x'));
   expect(problemOf(misspelt)).toContain('`data.round.steps.0.move.do`');
+});
+
+it('gives more trials to the kind of round and the hook that have been tried least, and leaves most as they are', () => {
+  const abilities = { ...most, hooks: ['snapshot', 'transfer'] };
+  const usual = trialsOf(abilities);
+  const rounds = Object.fromEntries(usual.flat().map(({ kind }) => [`of ${kind}`, kind === 'long outages' ? 0 : 50]));
+  const guided = trialsOf({ ...abilities, tried: { rounds, hooks: { '`snapshot`': 50 } } });
+  const count = (trials: unknown[], text: string) => JSON.stringify(trials).split(`"${text}"`).length - 1;
+  expect(count(guided, 'long outages')).toBeGreaterThan(2 * count(usual, 'long outages'));
+  expect(count(guided, 'transfer')).toBeGreaterThan(count(guided, 'snapshot'));
+  const same = guided.filter((trial, seed) => JSON.stringify(trial) === JSON.stringify(usual[seed]));
+  expect(same.length).toBeGreaterThan(400);
 });
 
 it('goes on with load alone if no fault is allowed', () => {

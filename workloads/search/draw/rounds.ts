@@ -1,11 +1,13 @@
-/** The generator. Its rounds depend only on the abilities and the seed, and never on how earlier rounds went. */
+/** The generator. Its rounds depend only on the abilities and the seed, and never on how earlier rounds of the run went. */
 
 import type { Round } from '#harness/core/search/round';
 import type { Random } from '#harness/core/util/random';
 import type { Abilities } from '../abilities.ts';
-import { weighted } from '../draws.ts';
+import { pickOrLeastTried, weighted } from '../draws.ts';
 import { burst } from '../load.ts';
-import { faultsOfPrimary, longOutages, lostPrimaries, type RoundKind, roundKinds, singleFaults } from './kinds.ts';
+import { faultKinds, faultsOfPrimary, longOutages, lostPrimaries, singleFaults } from './faults.ts';
+import type { RoundKind } from './kind.ts';
+import { busyAbsences, operationKinds } from './operations.ts';
 import { after, drawSwarm } from './swarm.ts';
 
 /**
@@ -17,14 +19,17 @@ const turnsBeforeLastingFaults = 2;
 const weightOfNeededSingleFaults = 30;
 const hookIntervalsMs = [100, 300, 1000];
 
+/** All kinds, in the order in which a long run first plays them. A single fault is the easiest to understand. */
+const roundKinds = [...faultKinds, ...operationKinds];
+
 export const possibleKinds = (abilities: Abilities): RoundKind[] =>
   roundKinds.filter((kind) => kind.isPossible(abilities));
 
-/** The kinds with which a long run begins. A run of the default length plays at least these. */
+/** The kinds with which a long run begins. A run of the default length plays at least these, so the dearest is left out. */
 export function firstKinds(abilities: Abilities): RoundKind[] {
-  const kinds = possibleKinds(abilities).flatMap((kind) =>
-    kind === lostPrimaries ? faultsOfPrimary(abilities).map(() => kind) : kind,
-  );
+  const kinds = possibleKinds(abilities)
+    .filter((kind) => kind !== busyAbsences)
+    .flatMap((kind) => (kind === lostPrimaries ? faultsOfPrimary(abilities).map(() => kind) : kind));
   if (!abilities.hasLastingFaults) return kinds;
   const others = kinds.filter((kind) => ![singleFaults, lostPrimaries, longOutages].includes(kind));
   return [...Array.from({ length: turnsBeforeLastingFaults }, () => others).flat(), ...kinds];
@@ -55,13 +60,17 @@ export function drawTrial(abilities: Abilities, random: Random, burstMs: number)
     const rounds = Array.from({ length: random.int(...longTrials.rounds) }, () => drawRound(random.pick(kinds)));
     return [drawBurst(abilities, random, burstMs), ...rounds];
   }
-  const kind = random.pick(kinds);
+  const kind = pickOrLeastTried(random, kinds, (one) => effortSpentOn(one, abilities));
   const others = kinds.filter((other) => other !== kind);
   const length = kind.earlierRounds === undefined || others.length === 0 ? 0 : random.int(0, kind.earlierRounds);
   // Each kind has the same chance, since the rare ones leave the most behind.
   const earlier = Array.from({ length }, () => drawRound(random.pick([...new Set(others)])));
   return [...earlier, ...Array.from({ length: kind.trials.rounds }, () => drawRound(kind))];
 }
+
+/** In short trials of the usual cost. */
+const effortSpentOn = ({ name, trials: { rounds, cost = 1 } }: RoundKind, { tried }: Abilities): number =>
+  (cost * (tried.rounds?.[`of ${name}`] ?? 0)) / rounds;
 
 function createDrawer(given: Abilities, random: Random): (kind: RoundKind) => Round {
   const abilities = { ...given, faults: random.shuffle(given.faults) };

@@ -8,7 +8,7 @@ import type { SiteCall } from '#harness/core/faults/crash-sites';
 import type { Move, Role, Step, Trigger } from '#harness/core/search/round';
 import type { Random } from '#harness/core/util/random';
 import type { Abilities } from '../abilities.ts';
-import { fewOf, someOf, timeUpTo, type Weights } from '../draws.ts';
+import { fewOf, pickOrLeastTried, someOf, timeUpTo, type Weights } from '../draws.ts';
 
 /** A step that has not been given its random stream yet. */
 export type Draft = Omit<Step, 'stream'>;
@@ -41,6 +41,7 @@ const moveWeights = {
   return: 1,
   cut: 1,
   hold: 1,
+  'hang-disk': 1,
   silence: 1,
   'change-members': 2,
 } satisfies Weights<Move['do']>;
@@ -48,6 +49,8 @@ const moveWeights = {
 const shares = {
   /** Partitions are preferred: only a partitioned node keeps running, and a restart clears bad state in memory. */
   onlyPartitions: 0.6,
+  /** A graceful stop leaves less behind than a crash, and has a kind of round of its own. */
+  stops: 0.4,
   outages: 0.6,
   othersReturn: 0.85,
   atOnce: 0.35,
@@ -71,8 +74,16 @@ export const onceServed = (delayMs: number, role: Role, move: Move): Draft => ({
 export function drawSwarm(abilities: Abilities, random: Random): Swarm {
   const triggers = fewOf(random, triggerWeights, (on) => abilities.triggers.includes(on));
   const roles = fewOf(random, roleWeights);
-  const moves = fewOf(random, moveWeights, (move) => abilities.moves.includes(move));
-  const otherNemeses = random.chance(shares.onlyPartitions) ? [] : someOf(random, ['pause', ...abilities.crashes]);
+  const moves = fewOf(
+    random,
+    moveWeights,
+    (move) => abilities.moves.includes(move),
+    (move) => abilities.tried.moves?.[move] ?? 0,
+  );
+  const stops = abilities.moves.includes('roll') && random.chance(shares.stops) ? ['stop'] : [];
+  const otherNemeses = random.chance(shares.onlyPartitions)
+    ? []
+    : someOf(random, ['pause', ...abilities.crashes, ...stops]);
   const nemeses = ['partition', ...otherNemeses];
   const followUpShares = {
     requests: random.pick([0, 0.5, 1, 1]),
@@ -119,7 +130,10 @@ export const requests = (random: Random, what: 'requests' | 'reads' = 'requests'
   count: random.int(1, mostRequests),
 });
 
-const anyHook = ({ abilities, random }: Swarm): Move => ({ do: 'hook', name: random.pick(abilities.hooks) });
+const anyHook = ({ abilities: { hooks, tried }, random }: Swarm): Move => ({
+  do: 'hook',
+  name: pickOrLeastTried(random, hooks, (name) => tried.hooks?.[`\`${name}\``] ?? 0),
+});
 
 function drawTrigger(random: Random, on: Trigger['on']): Trigger {
   if (on === 'message') return { on, nth: random.int(1, 12) };
@@ -157,6 +171,7 @@ function drawMove(swarm: Swarm, name: keyof typeof moveWeights): Pick<Step, 'rol
     case 'change-members':
       return { role: 'leader', move: { do: name } };
     case 'hold':
+    case 'hang-disk':
     case 'silence':
       return { role: anyRole, move: { do: name } };
   }

@@ -10,7 +10,7 @@ import type { Interval } from '#harness/core/measure/phases';
 import { milliseconds, seconds } from '#harness/core/model/define';
 import { runsWith } from '#harness/core/model/revision';
 import type { InjectedFault, StepControls } from '#harness/core/model/steps';
-import type { JsonObject, NodeId } from '#harness/core/model/types';
+import type { JsonObject, NodeId, Tried } from '#harness/core/model/types';
 import { assert } from '#harness/core/util/errors';
 import { calledIn } from '../../lib/timeline.ts';
 import { timeUpTo } from '../draws.ts';
@@ -79,10 +79,10 @@ export interface SiteControls extends StepControls {
   tellPlainKill(target: string): void;
 }
 
-export const createSiteSearch = (generation: Generation): SiteSearch => ({
+export const createSiteSearch = (generation: Generation, earlier?: Tried['sites']): SiteSearch => ({
   generation,
   crashes: generation.crashes,
-  ledger: new SiteLedger(),
+  ledger: new SiteLedger(earlier),
   watched: new Set(),
   spared: new Set(),
   lateStarts: 0,

@@ -13,7 +13,7 @@ import {
   replicaNodes,
   without,
 } from '../play/state.ts';
-import { describeEnds, describeLeaving } from '../play/words.ts';
+import { describeEnds, describeLeaving, nameOf } from '../play/words.ts';
 
 /** The share of partitions that cut a node off together with others, if they can still be a minority. */
 const withCompanionsShare = 0.4;
@@ -74,6 +74,16 @@ export async function restartWithout(context: MoveContext, move: MoveOf<'restart
   );
 }
 
+export async function hangDisk({ round, search, nodes, tell }: MoveContext): Promise<void> {
+  const target = nodes.find((node) => round.disruptions.at(node).length === 0 && canLeave(round, node, 'pause'));
+  if (target === undefined) return;
+  const fault = await search.tryInject('disk-slow', { target, hangs: 'yes', byMs: 1 });
+  if (fault === undefined) return;
+  tell(`the disk of ${nameOf(search, [target])} hangs`);
+  const end = `the disk of ${target} goes on`;
+  round.disruptions.add({ kind: 'outage', nemesis: 'disk-slow', nodes: [target], end, heal: fault.heal });
+}
+
 /** Cuts the nodes off from the others, but not from each other. */
 export const cutOff = (round: RoundState, side: readonly NodeId[]): Promise<Disruption[]> =>
   beginOutage(round, side, 'partition', { side });
@@ -94,6 +104,9 @@ async function beginOutage(
   if (fault === undefined) return [];
   if (nemesis !== 'partition') nodes.forEach(search.leaders.forget);
   const heal = async (): Promise<void> => {
+    // A node could not start on a disk that hangs.
+    const hangs = nodes.flatMap((node) => disruptions.at(node)).filter((one) => one.nemesis === 'disk-slow');
+    if (isCrash(nemesis) && hangs.length > 0) await disruptions.end(hangs);
     await fault.heal();
     readBeforeCatchUp(round, nodes);
   };
@@ -138,6 +151,8 @@ export function canLeave({ disruptions, removals }: RoundState, node: NodeId, by
 function allowedNemesis({ search, step }: MoveContext, by: string): string {
   if (!isCrash(by) || step.role === 'backend') return by;
   const crashes = search.generation.replicas?.crashes() ?? [];
+  // A node that does not stop in time is killed.
+  if (by === 'stop' && crashes.includes('kill') && canInject(search, by)) return by;
   // A simulated power cut tears unsynced writes, and at a file operation there always are some.
   const wouldTear = step.trigger.on === 'file' && search.cluster.world === 'sim' && !crashes.includes('torn-write');
   const candidates = wouldTear ? ['kill'] : [by, 'kill'];

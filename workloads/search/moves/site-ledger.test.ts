@@ -34,6 +34,18 @@ it('tries every site before it repeats one, the rare ones first', () => {
   }
 });
 
+it('leaves the sites that earlier trials have tried for later', () => {
+  const first = ledgerOf([load, { a: 900, b: 1, c: 30 }]);
+  crash(first, 2, 1);
+  const second = new SiteLedger(first.attempts());
+  second.see(load, [
+    { name: 'a', call: 'write', calls: 900 },
+    { name: 'b', call: 'write', calls: 1 },
+  ]);
+  expect(crash(second, 1, 1)).toEqual(['a']);
+  expect(Object.values(second.attempts())).toEqual([1]);
+});
+
 it('lets the seed order sites that are about as rare', () => {
   const firsts = seeds.flatMap((seed) => crash(ledgerOf([load, { a: 5, b: 6, c: 7 }]), 1, seed));
   expect(new Set(firsts).size).toBe(3);

@@ -22,18 +22,26 @@ interface Entry extends CrashSite {
   crashes: number;
   /** How often it was waited for in vain. */
   misses: number;
+  /** How often the earlier trials of the search have waited for it. */
+  readonly earlier: number;
 }
 
 /** The seed can put a site before one that is up to this many times rarer. */
 const rotation = 8;
 
-const attemptsAt = ({ crashes, misses }: Entry): number => crashes + misses;
+const attemptsAt = ({ crashes, misses, earlier }: Entry): number => crashes + misses + earlier;
 
 export class SiteLedger {
   readonly #entries = new Map<string, Entry>();
   /** By the site's name, over all activities. The sites that only one activity has are thus the rarer ones. */
   readonly #calls = new Map<string, number>();
   readonly #turns = new Map<string, number>();
+  readonly #earlier: Readonly<Record<string, number>>;
+
+  /** @param earlier the sum of the `attempts` of earlier trials */
+  constructor(earlier: Readonly<Record<string, number>> = {}) {
+    this.#earlier = earlier;
+  }
 
   see({ target, activity }: Situation, sites: SiteReport['sites']): void {
     for (const { name, call, calls } of sites) {
@@ -46,6 +54,7 @@ export class SiteLedger {
         latestCalls: 0,
         crashes: 0,
         misses: 0,
+        earlier: this.#earlier[key] ?? 0,
       };
       entry.targets.add(target);
       entry.latestCalls = calls;
@@ -82,8 +91,8 @@ export class SiteLedger {
       .map((entry) => ({ ...entry, frequency: this.#callsAt(entry.name) * rotation ** random.unit() }))
       .sort((a, b) => attemptsAt(a) - attemptsAt(b) || a.frequency - b.frequency);
     if (next === undefined) return undefined;
-    const { name, call, crashes, latestCalls } = next;
-    return { name, call, occurrence: crashes === 0 ? 1 : Math.round(latestCalls ** random.unit()) };
+    const { name, call, crashes, earlier, latestCalls } = next;
+    return { name, call, occurrence: crashes + earlier === 0 ? 1 : Math.round(latestCalls ** random.unit()) };
   }
 
   /** The sites that were too rare to come while they were waited for. */
@@ -107,6 +116,12 @@ export class SiteLedger {
 
   coverage(): { readonly tried: number; readonly seen: number } {
     return { tried: [...this.#entries.values()].filter(({ crashes }) => crashes > 0).length, seen: this.#entries.size };
+  }
+
+  /** How often this run has waited for each site. */
+  attempts(): Record<string, number> {
+    const waitedFor = [...this.#entries].filter(([, { crashes, misses }]) => crashes + misses > 0);
+    return Object.fromEntries(waitedFor.map(([key, { crashes, misses }]) => [key, crashes + misses]));
   }
 
   #callsAt(name: string): number {

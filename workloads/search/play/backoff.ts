@@ -15,7 +15,7 @@ import { nameOf } from './words.ts';
 
 const longestPause = seconds(120);
 /** The faults under which every packet is still acknowledged. */
-const lossless = [hookFault, 'slow', 'pause', 'clock', 'lull', 'reset'];
+const lossless = [hookFault, 'slow', 'pause', 'clock', 'lull', 'reset', 'disk-slow'];
 /** A backoff that takes less than this share of the allowed outage is waited for. */
 const toleratedShare = 0.25;
 

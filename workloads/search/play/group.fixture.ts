@@ -136,6 +136,7 @@ export function fakeGroup(flaws: Flaws = {}): FakeGroup {
     load,
     openHooks: new Set<string>(),
     removals: [],
+    rolled: new Set<NodeId>(),
     lastMoveAt: 0,
     lastNodes: [],
   };

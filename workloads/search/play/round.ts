@@ -6,12 +6,14 @@ import type { Nanos } from '#harness/core/model/types';
 import { type Round, type Step, stepNote } from '#harness/core/search/round';
 import { createRandom } from '#harness/core/util/random';
 import { damage } from '../moves/damage.ts';
+import { flood } from '../moves/flood.ts';
 import { cutLinks, holdMessages, loseAnswers, slowDown, stallConnections } from '../moves/links.ts';
 import { changeMembers } from '../moves/members.ts';
-import { bringBack, leave, restart, restartWithout } from '../moves/outages.ts';
+import { bringBack, hangDisk, leave, restart, restartWithout } from '../moves/outages.ts';
 import { crashAtNextSite, injectOwnFault } from '../moves/own-faults.ts';
 import { upgrade } from '../moves/redeploy.ts';
 import { callHook, endLoad, sendRequests } from '../moves/requests.ts';
+import { roll } from '../moves/roll.ts';
 import { Disruptions } from './disruptions.ts';
 import { endRound } from './endings/end-round.ts';
 import { startLoad } from './load.ts';
@@ -53,6 +55,7 @@ const beginRound = (search: Search, plan: Round): RoundState => ({
   load: startLoad(search, plan),
   openHooks: new Set(),
   removals: [],
+  rolled: new Set(),
   lastMoveAt: search.now(),
   lastNodes: [],
 });
@@ -117,6 +120,12 @@ async function makeMove(context: MoveContext): Promise<void> {
       return callHook(context, move);
     case 'change-members':
       return changeMembers(context, move);
+    case 'roll':
+      return roll(context);
+    case 'hang-disk':
+      return hangDisk(context);
+    case 'flood':
+      return flood(context, move);
     case 'upgrade':
       return upgrade(context, move);
     case 'damage':

@@ -58,6 +58,8 @@ export interface RoundState {
   slowLinks?: (InjectedFault & { readonly by: Nanos }) | undefined;
   /** The nodes that steps have asked to remove, and that are not back yet. At most two, the oldest first. */
   readonly removals: Removal[];
+  /** The nodes that have had their turn in a rolling restart. */
+  readonly rolled: Set<NodeId>;
   /** When the last move was made. The report omits skipped steps, but includes the time that they waited. */
   lastMoveAt: Nanos;
   /** The nodes of the last step whose role was not `all`. */

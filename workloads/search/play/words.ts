@@ -20,6 +20,7 @@ const verbs: Readonly<Record<string, readonly [string, string]>> = {
   partition: ['is cut off', 'are cut off'],
   pause: ['is paused', 'are paused'],
   kill: ['is killed', 'are killed'],
+  stop: ['is stopped', 'are stopped'],
   power: ['loses power', 'lose power'],
 };
 

@@ -39,7 +39,7 @@ const kinds: { readonly [Kind in DiskFault['kind']]: DiskBehaviour<Extract<DiskF
   },
   'disk-slow': {
     means: 'delays syncs of the simulated disk',
-    describe: ({ by }) => `slower by ${formatDuration(by)} per sync`,
+    describe: ({ by, hangs }) => (hangs ? 'hanging in each sync' : `slower by ${formatDuration(by)} per sync`),
     syncDelay: ({ by }) => by,
   },
   'disk-error': {
@@ -65,6 +65,7 @@ const behaviourOf = (fault: DiskFault): DiskBehaviour<DiskFault> => kinds[fault.
 
 export const refusalOf = (fault: DiskFault): DiskBehaviour<DiskFault>['refuses'] => behaviourOf(fault).refuses;
 export const syncDelayOf = (fault: DiskFault): Nanos => behaviourOf(fault).syncDelay?.(fault) ?? 0;
+export const holdsSyncs = (fault: DiskFault): boolean => fault.kind === 'disk-slow' && fault.hangs === true;
 export const syncFailureOf = (fault: DiskFault, random: Random): SyncFailure | undefined =>
   behaviourOf(fault).syncFailure?.(fault, random);
 

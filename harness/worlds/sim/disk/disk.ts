@@ -15,7 +15,7 @@ import { createDelay } from '../network/delay.ts';
 import type { DiskOptions } from '../options.ts';
 import type { Scheduler } from '../scheduler.ts';
 import { createDirectory, type Directory, type File } from './directory.ts';
-import { refusalOf, type SyncFailure, syncDelayOf, syncFailureOf } from './disk-faults.ts';
+import { holdsSyncs, refusalOf, type SyncFailure, syncDelayOf, syncFailureOf } from './disk-faults.ts';
 import type { ByteRange, FileContent } from './file-content.ts';
 
 /** A `Disk` with fault injection. A sync that is interrupted by a power loss never calls back. */
@@ -93,6 +93,8 @@ export function createDisk(scheduler: Scheduler, random: Random, options: DiskOp
   /** Incremented by a power loss or a wipe, which cancels all pending syncs. */
   let epoch = 0;
   let corruptions = 0;
+  /** The completions of the syncs that are due, but hang. */
+  const held: (() => void)[] = [];
 
   const flush = (file: File, mark: number, range?: ByteRange): Error | undefined => {
     const failure = syncFailure();
@@ -107,7 +109,8 @@ export function createDisk(scheduler: Scheduler, random: Random, options: DiskOp
   };
   /** A sync is subject to the faults that are active when it completes, so no error is reported after a heal. */
   const complete = (sync: PendingSync): void => {
-    if (sync.epoch === epoch) sync.done(flush(sync.file, sync.mark, sync.range));
+    if (faults.some(holdsSyncs)) held.push(() => complete(sync));
+    else if (sync.epoch === epoch) sync.done(flush(sync.file, sync.mark, sync.range));
   };
 
   return {
@@ -161,7 +164,8 @@ export function createDisk(scheduler: Scheduler, random: Random, options: DiskOp
     syncDirectory(done) {
       const mark = directory.mark();
       const finish = (startEpoch: number): void => {
-        if (startEpoch === epoch) done(flushDirectory(mark));
+        if (faults.some(holdsSyncs)) held.push(() => finish(startEpoch));
+        else if (startEpoch === epoch) done(flushDirectory(mark));
       };
       lastDirectorySync = Math.max(lastDirectorySync, scheduler.now + draw(median) + syncDelay());
       scheduler.at(lastDirectorySync, finish, epoch);
@@ -198,6 +202,7 @@ export function createDisk(scheduler: Scheduler, random: Random, options: DiskOp
     heal(fault) {
       const index = faults.indexOf(fault);
       if (index >= 0) faults.splice(index, 1);
+      for (const resume of held.splice(0)) scheduler.at(scheduler.now, resume, undefined);
     },
     faults: () => faults,
     wipe() {

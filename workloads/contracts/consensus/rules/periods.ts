@@ -60,7 +60,8 @@ export function nodesLostTo({ nemesis, nodes, options }: Fault, members: readonl
   if (nodes.some((node) => !members.includes(node))) return members;
   // A leader that can still send keeps the others from electing a new one, until it is paused.
   if (nemesis === 'drip' || nemesis === 'stall') return members;
-  if (nemesis === 'slow') return members;
+  // So does one whose disk hangs.
+  if (nemesis === 'slow' || options.hangs === 'yes') return members;
   if (nemesis !== 'partition') return nodes;
   // Raft need not make progress while links are cut only in one direction, or only between some nodes.
   if (options.side === undefined) return members;

@@ -18,7 +18,7 @@ export const faultsOf = (history: History): Injected[] => faultsAndHooksOf(histo
 
 export const hooksOf = (history: History): Injected[] => faultsAndHooksOf(history).filter(isHook);
 
-export const isCrash = ({ nemesis }: Fault): boolean => ['kill', 'power', 'torn-write'].includes(nemesis);
+export const isCrash = ({ nemesis }: Fault): boolean => ['kill', 'stop', 'power', 'torn-write'].includes(nemesis);
 
 export const isActive = ({ from, until }: Injected, at: Nanos): boolean => from <= at && at < until;
 

@@ -8,7 +8,7 @@ import type { History, NodeId } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { repeatFailedReads } from '#harness/core/test/failed-reads';
 import type { SearchedService } from '#harness/service/promises';
-import { nemesesOfChanges, nemesesOfReplicas, survivedCrashes } from '#workloads/search/faults';
+import { nemesesOfReplicas, nemesesOfSearch, survivedCrashes } from '#workloads/search/faults';
 import { exceptUnprovenTerms } from '../../consensus/rules/terms.ts';
 import { damagedMinority, nemesesOfDamage } from '../minority.ts';
 import { hashesOf } from '../promises.ts';
@@ -49,7 +49,7 @@ export function workloadPattern(service: SearchedService, load: Scenario): Omit<
     steps: {
       nemeses: [
         ...nemesesOfReplicas,
-        ...nemesesOfChanges(service.changes),
+        ...nemesesOfSearch(service.changes),
         'crash-point',
         ...nemesesOfDamage(promises),
         ...survivedCrashes(promises),

@@ -121,6 +121,7 @@ function replicasOf(
     electsLeader: true,
     servesWithin: 4 * electionTimeout,
     writeAt: (nodes) => clientNodes.filter((node) => nodes.includes(node)).map(write),
+    floodAt: write,
     hooks,
   };
 }

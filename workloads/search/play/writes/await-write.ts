@@ -33,8 +33,8 @@ export async function awaitWrite(round: RoundState): Promise<Operation | undefin
 }
 
 /**
- * Calls `awaitWrite`, and then reads that write at the partitioned and paused nodes. A deposed leader may answer with
- * stale data.
+ * Calls `awaitWrite`, and then reads that write at the nodes that are away but have a process. A deposed leader may
+ * answer with stale data.
  */
 export async function awaitWriteAndAskAbsent(round: RoundState): Promise<Operation | undefined> {
   const { search, disruptions, load } = round;
@@ -42,7 +42,7 @@ export async function awaitWriteAndAskAbsent(round: RoundState): Promise<Operati
   const write = await awaitWrite(round);
   if (write === undefined || !replicas?.electsLeader) return write;
   const running = disruptions.active
-    .filter(({ nemesis }) => nemesis === 'partition' || nemesis === 'pause')
+    .filter(({ nemesis }) => ['partition', 'pause', 'disk-slow'].includes(nemesis))
     .flatMap(({ nodes }) => nodes);
   for (const node of replicas.readers.filter((reader) => running.includes(reader)))
     load.track(replicas.readNewest(node));

@@ -9,7 +9,7 @@ export type Duty =
   | { readonly kind: 'minority' }
   /** No promise limits outages, or too few of them are sure to be whole, running members. */
   | { readonly kind: 'unpromised' }
-  /** They are a majority, but some messages between them are lost or held. */
+  /** They are a majority, but some messages between them are lost or held, or a node whose disk hangs may still lead. */
   | { readonly kind: 'broken-links' }
   | { readonly kind: 'must-serve'; readonly members: readonly NodeId[]; readonly within: Nanos };
 
@@ -21,7 +21,9 @@ export function dutyOf(round: RoundState): Duty {
   const within = replicas?.provesOutageAfter;
   const members = without(present, [...removedNodes(round), search.damaged]).filter((node) => !hasExited(search, node));
   if (within === undefined || members.length < majorityOf(search)) return { kind: 'unpromised' };
-  const areConnected = disruptions.active.every(({ kind, nemesis }) => kind === 'outage' && nemesis !== 'drip');
+  const areConnected = disruptions.active.every(
+    ({ kind, nemesis }) => kind === 'outage' && nemesis !== 'drip' && nemesis !== 'disk-slow',
+  );
   return areConnected ? { kind: 'must-serve', members, within } : { kind: 'broken-links' };
 }
 

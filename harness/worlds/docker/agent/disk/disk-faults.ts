@@ -21,7 +21,7 @@ export const diskFaults: {
   'disk-slow': {
     needs: 'tracer',
     means: 'ptrace delays each fsync',
-    delay: ({ by }) => by / 1e9,
+    delay: ({ by, hangs }) => (hangs ? Number.POSITIVE_INFINITY : by / 1e9),
   },
   'disk-error': {
     needs: 'tracer',

@@ -46,7 +46,7 @@ export function createDiskFaults(context: AgentContext): DiskFaults {
     tracers.set(node, { pid, tracer });
     const { threads } = await tracer.handle(policy);
     const actions = [
-      ...(delay > 0 ? [`is delayed by ${formatDuration(delay * 1e9)}`] : []),
+      ...(delay > 0 ? [Number.isFinite(delay) ? `is delayed by ${formatDuration(delay * 1e9)}` : 'hangs'] : []),
       ...overrides.map(({ share, how }) => `${how} in ${percent(share)} of cases`),
     ];
     if (threads === 0 && isGone(stateOf(pid)))

@@ -91,6 +91,19 @@ describe.skipIf(!canTrace || !hasPython)('a process whose syncs are traced', () 
     expect(performance.now() - startedAt).toBeGreaterThanOrEqual(200);
   });
 
+  test('hangs in a sync until the next policy, if the delay is infinite', async () => {
+    const hanging = { delay: Number.POSITIVE_INFINITY, overrides: [] };
+    await tracer.handle(hanging);
+    const answers: string[] = [];
+    const synced = send('sync a').then((lines) => answers.push(...lines));
+    await expect.poll(async () => (await tracer.handle(hanging)).syncs).toBe(1);
+    await tracer.handle(hanging);
+    expect(answers).toEqual([]);
+    await tracer.handle(working);
+    await synced;
+    expect(answers).toEqual(['done']);
+  });
+
   test('still performs synchronous writes when syncs are skipped', async () => {
     await tracer.handle(skipping);
     expect(await send('open s O_SYNC', 'write s', 'sync s')).toEqual(['done', 'done', 'done']);

@@ -9,7 +9,7 @@ import { type FileCall, trace } from '../tracer/tracer.ts';
 import { createFailedSyncs } from './failed-syncs.ts';
 
 export interface SyncPolicy {
-  /** How long each sync is delayed, in seconds. */
+  /** How long each sync is delayed, in seconds. If that is infinite, it hangs until the next policy. */
   readonly delay: number;
   /** The shares of syncs that are skipped and return `answer` (0 or a negative errno). */
   readonly overrides: readonly { readonly share: number; readonly answer: number }[];
@@ -65,6 +65,11 @@ export async function traceSyncs(pids: readonly number[], initial: SyncPolicy): 
   let policy = initial;
   const counts = { syncs: 0, refused: 0, empty: 0 };
   const failures = createFailedSyncs();
+  const hanging: (() => void)[] = [];
+  const delay = (): Promise<void> =>
+    Number.isFinite(policy.delay)
+      ? sleep(policy.delay * 1000, undefined, { ref: false })
+      : new Promise((resume) => hanging.push(resume));
 
   /** Counts a sync. Returns its result, or undefined if it is to be performed. */
   function decide(call: FileCall): number | undefined {
@@ -93,7 +98,7 @@ export async function traceSyncs(pids: readonly number[], initial: SyncPolicy): 
       const isSync = syncKinds.includes(kind) || (call.isSynced && !policy.onlySyncs);
       const answer = isSync ? decide(call) : undefined;
       const isSlow = policy.delay > 0 && (isSync || (policy.metadata && metadataKinds.includes(kind)));
-      if (isSlow) await Promise.race([sleep(policy.delay * 1000, undefined, { ref: false }), stopped]);
+      if (isSlow) await Promise.race([delay(), stopped]);
       if (answer !== undefined) await call.answer(answer);
     },
   });
@@ -101,6 +106,7 @@ export async function traceSyncs(pids: readonly number[], initial: SyncPolicy): 
     first: { threads: await tracing.countThreads(), syncs: 0, refused: 0, empty: 0 },
     async handle(next) {
       policy = next;
+      if (Number.isFinite(policy.delay)) for (const resume of hanging.splice(0)) resume();
       return { threads: await tracing.countThreads(), ...counts };
     },
     stop: tracing.stop,

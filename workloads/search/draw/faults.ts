@@ -1,40 +1,9 @@
-/** The kinds of round. Each makes some orders of steps more likely than a free drawing would. */
+/** The kinds of round that are about faults. */
 
-import type { Ending, Move, Role } from '#harness/core/search/round';
+import type { Move, Role } from '#harness/core/search/round';
 import type { Abilities } from '../abilities.ts';
+import { allReturn, type RoundKind, repeat, silence, slowLinks, sometimes } from './kind.ts';
 import { after, type Draft, onceServed, requests, type Swarm } from './swarm.ts';
-
-export interface RoundKind {
-  /** A plural in plain words. */
-  readonly name: string;
-  /** Its share of the rounds of a long run. */
-  readonly weight: number;
-  /** Its share of the short trials, and its number of rounds in one. */
-  readonly trials: { readonly weight: number; readonly rounds: number };
-  /** The rates of its load on replicas, as multiples of the usual one. Any other service gets the usual rate. */
-  readonly rates: readonly number[];
-  /** The share of its rounds with hooks in the background. */
-  readonly hookShare: number;
-  /** Its endings, if the nodes elect a leader. */
-  readonly endings: readonly Ending[];
-  /** In a trial, it follows up to this many rounds of other kinds, because it is about what they leave behind. Default: 0. */
-  readonly earlierRounds?: number;
-  isPossible(abilities: Abilities): boolean;
-  /** @param turn counts the rounds of this kind, from a random start */
-  draw(swarm: Swarm, turn: number): Draft[];
-}
-
-const silence = after(0, 'all', { do: 'silence' });
-const allReturn = (delayMs: number): Draft => after(delayMs, 'all', { do: 'return' });
-
-const repeat = (count: number, draw: () => Draft[]): Draft[] => Array.from({ length: count }, draw).flat();
-
-const sometimes = ({ random }: Swarm, share: number, ...drafts: Draft[]): Draft[] =>
-  random.chance(share) ? drafts : [];
-
-/** Slows all links, so that more messages are in flight at any moment. The delay is too short to cause an election. */
-const slowLinks = ({ between }: Swarm): Draft =>
-  after(0, 'all', { do: 'slow', byMs: Math.ceil(between(1 / 50, 1 / 20)) });
 
 /**
  * Heals all outages, and then restarts all nodes if they may crash. A restart exposes data that is wrong only on disk.
@@ -155,7 +124,7 @@ const delayedMessages: RoundKind = {
 const crashesAtSites: RoundKind = {
   name: 'crashes at file operations',
   weight: 6,
-  trials: { weight: 1, rounds: 5 },
+  trials: { weight: 1, rounds: 5, cost: 2 },
   rates: [0.2, 0.2, 1],
   hookShare: 0,
   endings: ['read'],
@@ -167,7 +136,7 @@ const crashesAtSites: RoundKind = {
 export const longOutages: RoundKind = {
   name: 'long outages',
   weight: 1,
-  trials: { weight: 2, rounds: 1 },
+  trials: { weight: 2, rounds: 1, cost: 2 },
   rates: [0.3],
   hookShare: 0.5,
   endings: ['each-leads'],
@@ -217,64 +186,26 @@ const lostAnswers: RoundKind = {
   },
 };
 
-/** A node leaves the group and returns, while a leader is lost or another change is under way. */
-const changesOfMembers: RoundKind = {
-  name: 'changes of members',
-  weight: 3,
-  trials: { weight: 16, rounds: 1 },
-  rates: [0, 0, 0.1, 0.4],
-  hookShare: 0.3,
-  endings: ['read', 'each-leads', 'each-leaves'],
-  isPossible: ({ moves }) => moves.includes('change-members') && moves.includes('leave'),
-  draw(swarm) {
-    const { random, upTo, nemesis } = swarm;
-    const change = (whom?: 'leader' | 'another'): Move => ({ do: 'change-members', ...(whom && { whom }) });
-    const leave = (delayMs: number): Draft =>
-      after(delayMs, random.pick<Role>(['leader', 'follower']), { do: 'leave', by: nemesis(), othersReturn: true });
-    return [
-      ...sometimes(swarm, 0.3, slowLinks(swarm)),
-      ...sometimes(swarm, 0.4, leave(0)),
-      onceServed(upTo(1), 'leader', change(random.chance(0.35) ? 'leader' : undefined)),
-      ...sometimes(swarm, 0.2, after(upTo(0.1), random.pick<Role>(['leader', 'follower']), change('another'))),
-      ...sometimes(swarm, 0.5, leave(upTo(0.1))),
-      ...repeat(random.int(0, 2), () => [
-        ...sometimes(swarm, 0.5, ...swarm.anySteps()),
-        onceServed(upTo(4), 'leader', change()),
-        ...sometimes(swarm, 0.3, leave(upTo(0.1))),
-      ]),
-    ];
-  },
-};
-
-/** One node after another gets the next release, with faults while the releases are mixed. Sometimes they go back instead. */
-const rollingUpgrades: RoundKind = {
-  name: 'rolling upgrades',
-  weight: 2,
-  trials: { weight: 24, rounds: 1 },
-  earlierRounds: 3,
+/** A node goes on exchanging messages, but cannot finish a sync for longer than the others wait for it. */
+const hangingDisks: RoundKind = {
+  name: 'hanging disks',
+  weight: 1,
+  trials: { weight: 4, rounds: 1 },
   rates: [0.1, 0.4, 1],
-  hookShare: 0.5,
-  endings: ['each-leads', 'each-leaves'],
-  isPossible: ({ moves }) => moves.includes('upgrade'),
-  draw(swarm) {
-    const { abilities, random, upTo } = swarm;
-    const { upgradedNodes, toleratesRollback, moves } = abilities;
-    const role = random.pick<Role>(['follower', 'leader', 'any']);
-    const faultShare = moves.includes('leave') ? random.pick([0, 0.5, 1]) : 0;
-    const roll = (count: number, back: boolean): Draft[] =>
-      repeat(count, () => [
-        onceServed(upTo(2), role, { do: 'upgrade', back }),
-        ...sometimes(swarm, faultShare, ...swarm.anySteps(), onceServed(0, 'all', { do: 'return' })),
-      ]);
-    if (!toleratesRollback || random.chance(0.6))
-      return [...roll(upgradedNodes, false), { ...silence, delayMs: upTo(4) }];
-    const count = random.int(1, Math.max(1, upgradedNodes - 1));
-    return [...roll(count, false), ...roll(count, true)];
-  },
+  hookShare: 0.25,
+  endings: ['read', 'each-leads'],
+  isPossible: ({ moves }) => moves.includes('hang-disk'),
+  draw: (swarm) =>
+    repeat(swarm.random.int(1, 2), () => [
+      onceServed(swarm.between(0, 1), swarm.random.chance(0.8) ? 'leader' : 'any', { do: 'hang-disk' }),
+      ...swarm.followUps(),
+      allReturn(swarm.between(1.5, 5)),
+      // What the node does with its backlog shows only under load.
+      after(swarm.between(0, 1), 'leader', requests(swarm.random)),
+    ]),
 };
 
-/** All kinds, in the order in which a long run first plays them. A single fault is the easiest to understand. */
-export const roundKinds = [
+export const faultKinds = [
   singleFaults,
   lostPrimaries,
   mixedFaults,
@@ -284,8 +215,7 @@ export const roundKinds = [
   damagedReplicas,
   longOutages,
   lostAnswers,
-  changesOfMembers,
-  rollingUpgrades,
+  hangingDisks,
 ];
 
 const itemAt = <Item>(items: readonly Item[], turn: number): Item => items[turn % items.length] as Item;
