@@ -1,3 +1,4 @@
+import { existsSync, readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { SimDisk } from '../disk/disk.ts';
 import { openHost } from './host.ts';
@@ -5,6 +6,7 @@ import { requireHost } from './link/addon.ts';
 import { buildCases, lacksLinux, runCase, startCase } from './testing/cases.ts';
 
 const toContainers = expect.stringContaining('-w docker');
+const hasVsyscallPage = existsSync('/proc/self/maps') && readFileSync('/proc/self/maps', 'utf8').includes('[vsyscall]');
 
 test.each([
   ['darwin', 'x64'],
@@ -30,6 +32,14 @@ describe.skipIf(lacksLinux('simulated Linux programs'))('a Linux program', { tim
     const lines: string[] = [];
     await runCase(['count_in_memory'], { logCall: (line) => lines.push(line) });
     expect(lines.filter((line) => /preempted|exited/.test(line))).toEqual([expect.stringContaining('exited with 0')]);
+  });
+
+  test.runIf(hasVsyscallPage)('is not followed into a page that cannot be read', async () => {
+    expect((await runCase(['spin_then_vsyscall'])).exits).toMatchObject([{ status: 0 }]);
+  });
+
+  test('can try a shared lock on its standard input, as etcd 3.4 does', async () => {
+    expect((await runCase(['lock_of_input'])).exits).toMatchObject([{ status: 0 }]);
   });
 
   test('is preempted in a loop whose counter decides nothing', async () => {

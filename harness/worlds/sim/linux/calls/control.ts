@@ -89,11 +89,12 @@ function lockedFile(call: Call): OpenFile {
 /** Linux does not promise to detect a deadlock, and here the processes in one wait for ever. */
 function lockRecord(call: Call, { action, owner }: LockCommand): Reply {
   const { locks } = call.system;
-  // Programs ask this of their standard input, to learn whether the kernel has the command.
-  if (action === 'test' && !canBeLocked(call.inode(0))) return call.output(2, describeConflict(undefined));
-  const file = lockedFile(call);
   const request = call.bytes(2, 32);
   const [type, length] = [request.readUInt16LE(0), longAt(request, 16)];
+  // Programs try these on their standard input, to learn whether the kernel has the command. No exclusive lock can be in their way.
+  if (action === 'test' && !canBeLocked(call.inode(0))) return call.output(2, describeConflict(undefined));
+  if ((type === RecordLock.read || type === RecordLock.unlock) && !canBeLocked(call.inode(0))) return 0;
+  const file = lockedFile(call);
   const origin = positionFor(file, longAt(request, 8), request.readUInt16LE(2));
   const lock: Lock = {
     kind: 'record',

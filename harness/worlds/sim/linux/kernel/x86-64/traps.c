@@ -45,6 +45,9 @@ static bool is_conditional(const uint8_t *code) {
 }
 
 static void on_step(Registers *registers, const uint8_t *vectors) {
+  // Old releases of Go read the clock through the vsyscall page, which can only be executed.
+  uint8_t first_byte;
+  if (!copy_checked(&first_byte, (void *)registers->rip, 1)) return;
   uint64_t of_vectors = hash_words(0, vectors + FIRST_VECTOR, VECTORS_END - FIRST_VECTOR);
   SpinState state = {
       .registers = hash_words(of_vectors, registers, offsetof(Registers, flags)),

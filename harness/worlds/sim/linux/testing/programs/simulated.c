@@ -63,6 +63,20 @@ CASE(spin_with_statistics) {
   while (!is_released) __atomic_fetch_add(&rounds, 1, __ATOMIC_RELAXED);
 }
 
+// After one spin, each tick of the timer steps through a few instructions.
+CASE(spin_then_vsyscall) {
+  long (*old_time)(long *) = (void *)0xffffffffff600400;
+  pthread_t releaser;
+  pthread_create(&releaser, NULL, release_later, NULL);
+  while (!is_released) continue;
+  for (int i = 0; i < 100000; i++) old_time(NULL);
+}
+
+CASE(lock_of_input) {
+  struct flock lock = {.l_type = F_RDLCK};
+  exit(fcntl(0, F_OFD_SETLK, &lock) == 0 ? 0 : 1);
+}
+
 CASE(spin) {
   while (!is_released) continue;
 }
