@@ -1,8 +1,8 @@
 /** The kinds of round that are about what operators do. */
 
 import type { Move, Role } from '#harness/core/search/round';
-import { allReturn, type RoundKind, repeat, silence, slowLinks, sometimes } from './kind.ts';
-import { after, type Draft, onceServed } from './swarm.ts';
+import { type RoundKind, repeat, silence, slowLinks, sometimes } from './kind.ts';
+import { after, anyHook, type Draft, onceServed, requests, type Swarm } from './swarm.ts';
 
 /** A node leaves the group and returns, while a leader is lost or another change is under way. */
 const changesOfMembers: RoundKind = {
@@ -82,30 +82,44 @@ const rollingRestarts: RoundKind = {
   },
 };
 
+/** A node misses some work, and what the others do afterwards: maintenance, or a restart. Often nothing is written after that. */
+function drawAbsence(swarm: Swarm, work: Move): Draft[] {
+  const { abilities, random, nemesis, between } = swarm;
+  const { hooks, crashes } = abilities;
+  const soon = (move: Move): Draft => after(between(0.1, 0.5), 'leader', move);
+  const comeBack = random.chance(0.5) ? after : onceServed;
+  return [
+    onceServed(0, random.pick<Role>(['follower', 'follower', 'leader']), { do: 'leave', by: nemesis(), othersReturn: true }),
+    onceServed(0, 'leader', work),
+    ...sometimes(swarm, 0.7, silence),
+    ...repeat(hooks.length > 0 ? random.int(0, 2) : 0, () => [soon(anyHook(swarm))]),
+    ...(crashes.length > 0 ? sometimes(swarm, 0.3, soon({ do: 'restart', by: random.pick(crashes) })) : []),
+    comeBack(between(0.2, 2), 'all', { do: 'return' }),
+    ...sometimes(swarm, 0.2, ...swarm.anySteps()),
+  ];
+}
+
+const quietAbsences: RoundKind = {
+  name: 'absences with few writes',
+  weight: 1,
+  trials: { weight: 8, rounds: 1 },
+  rates: [0, 0, 0.1],
+  hookShare: 0.1,
+  endings: ['read'],
+  isPossible: ({ moves }) => moves.includes('leave'),
+  draw: (swarm) => drawAbsence(swarm, requests(swarm.random)),
+};
+
 /** Servers keep about 1,000 to 10,000 entries for a follower. One that has missed more needs a snapshot. */
 const floodSizes = [1500, 6000, 6000, 11_000];
 
-/** A node is away while the others take thousands of writes. */
 export const busyAbsences: RoundKind = {
+  ...quietAbsences,
   name: 'absences with many writes',
-  weight: 1,
   trials: { weight: 1, rounds: 1, cost: 4 },
-  rates: [0, 0.1],
-  hookShare: 0.25,
   endings: ['read', 'each-leads'],
   isPossible: ({ moves }) => moves.includes('flood'),
-  draw(swarm) {
-    const { random, nemesis, between } = swarm;
-    const role = random.pick<Role>(['follower', 'follower', 'leader']);
-    return [
-      onceServed(0, role, { do: 'leave', by: nemesis(), othersReturn: true }),
-      onceServed(0, 'leader', { do: 'flood', count: random.pick(floodSizes) }),
-      ...swarm.followUps(),
-      ...sometimes(swarm, 0.5, silence),
-      allReturn(between(0, 3)),
-      ...sometimes(swarm, 0.3, ...swarm.anySteps()),
-    ];
-  },
+  draw: (swarm) => drawAbsence(swarm, { do: 'flood', count: swarm.random.pick(floodSizes) }),
 };
 
-export const operationKinds = [changesOfMembers, rollingUpgrades, rollingRestarts, busyAbsences];
+export const operationKinds = [changesOfMembers, rollingUpgrades, rollingRestarts, quietAbsences, busyAbsences];

@@ -130,7 +130,7 @@ export const requests = (random: Random, what: 'requests' | 'reads' = 'requests'
   count: random.int(1, mostRequests),
 });
 
-const anyHook = ({ abilities: { hooks, tried }, random }: Swarm): Move => ({
+export const anyHook = ({ abilities: { hooks, tried }, random }: Swarm): Move => ({
   do: 'hook',
   name: pickOrLeastTried(random, hooks, (name) => tried.hooks?.[`\`${name}\``] ?? 0),
 });

@@ -33,7 +33,7 @@ export async function awaitWrite(round: RoundState): Promise<Operation | undefin
 }
 
 /**
- * Calls `awaitWrite`, and then reads that write at the nodes that are away but have a process. A deposed leader may
+ * Calls `awaitWrite`, and then reads that write, and watches for the next, at the nodes that are away but have a process. A deposed leader may
  * answer with stale data.
  */
 export async function awaitWriteAndAskAbsent(round: RoundState): Promise<Operation | undefined> {
@@ -46,5 +46,6 @@ export async function awaitWriteAndAskAbsent(round: RoundState): Promise<Operati
     .flatMap(({ nodes }) => nodes);
   for (const node of replicas.readers.filter((reader) => running.includes(reader)))
     load.track(replicas.readNewest(node));
+  if (search.generation.watchedNodes !== undefined) load.track(search.watchers.moveTo(search, running));
   return write;
 }
