@@ -33,6 +33,7 @@ const serviceOf = (name, nodes) => defineService({
   programs: {},
   inspect: '/status',
   leads: (state) => state.role === 'leader' && { term: state.term },
+  ...(process.env.BEHIND && { progress: (state) => (state.role === 'leader' ? 10 : 5), scenario: { recoverWithin: '10s' } }),
   implements: consensus({
     electionTimeout: '1s',
     survives: 'power-loss',
@@ -66,6 +67,12 @@ beforeAll(() => {
   found = pitchpole('run kv/generated --search 2m --seed 1 --results found --reporter list,html,junit,github');
   shrunkFile = /npx pitchpole replay (\S+)/.exec(found.text)?.[1] ?? '';
 }, 300_000);
+
+test('a follower whose progress stays behind fails the run', () => {
+  const { status, text } = pitchpole('replay kv/generated --seed 1 --duration 1s', { BEHIND: '1', FIXED: '1' });
+  expect(text).toMatch(/Diverged replicas: .* stayed at 5, although the leader n\d was at 10/);
+  expect(status).toBe(1);
+});
 
 test('the failure is shrunk to a few steps', () => {
   const { steps, run } = testIn('found')?.shrunk ?? {};

@@ -12,7 +12,6 @@ import { onlyReads } from '../../harness/core/model/effects.ts';
 import { hookFault, type Situation, situationNote } from '../../harness/core/model/steps.ts';
 import type { History, Nanos, Operation } from '../../harness/core/model/types.ts';
 import { type Anomaly, abstained, type Checker, invalid } from '../../harness/core/model/verdict.ts';
-import { unsettledIn } from './unsettled.ts';
 
 const name = 'outage';
 const citedFailures = 5;
@@ -68,8 +67,6 @@ interface Allowance {
 export const longOutage = ({ noiseOf, isExcepted }: Allowance): Checker => ({
   name,
   check(history) {
-    const [unsettled] = unsettledIn(history, noiseOf);
-    if (unsettled !== undefined) return invalid(name, [unsettled], unsettled.because);
     const limit = history.header.load?.recoverWithin ?? 0;
     const streaks = limit === 0 ? [] : [...streaksAtGivingUp(history), ...streaksBetweenFaults(history, limit)];
     const outage = streaks.find((streak) => streak.to - streak.from > limit + noiseOf(history, streak));

@@ -3,7 +3,7 @@
 import { formatDuration } from '../../harness/core/measure/format.ts';
 import type { Interval } from '../../harness/core/measure/phases.ts';
 import { type History, type Nanos, unknownNode } from '../../harness/core/model/types.ts';
-import type { Anomaly } from '../../harness/core/model/verdict.ts';
+import { type Anomaly, abstained, type Checker, invalid } from '../../harness/core/model/verdict.ts';
 
 export const unsettledNote = 'unsettled';
 
@@ -17,10 +17,24 @@ export type Unsettled = {
 
 const titles = { unavailable: 'Unavailable', 'diverged-replicas': 'Diverged replicas' };
 
-/** @param noiseOf how much longer an interval may have taken because the host was busy */
-export function unsettledIn(history: History, noiseOf: (history: History, interval: Interval) => Nanos): Anomaly[] {
+/** How much longer an interval may have taken because the host was busy. */
+type NoiseOf = (history: History, interval: Interval) => Nanos;
+
+const name = 'settling';
+
+export const settling = (noiseOf: NoiseOf): Checker => ({
+  name,
+  check(history) {
+    const [anomaly] = unsettledIn(history, noiseOf);
+    return anomaly === undefined
+      ? abstained(name, 'no round ended unsettled')
+      : invalid(name, [anomaly], anomaly.because);
+  },
+});
+
+export function unsettledIn(history: History, noiseOf: NoiseOf): Anomaly[] {
   const limit = history.header.load?.recoverWithin ?? 0;
-  const notes = history.events.filter(({ name, node }) => name === unsettledNote && node === unknownNode);
+  const notes = history.events.filter((event) => event.name === unsettledNote && event.node === unknownNode);
   return notes.flatMap(({ at, data }) => {
     const { anomaly, from, seen } = data as Unsettled;
     if (at - from <= limit + noiseOf(history, { from, to: at })) return [];

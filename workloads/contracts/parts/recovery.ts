@@ -10,6 +10,7 @@ import { type RecoveryOutcome, recoveryNote } from '#harness/core/model/steps';
 import type { History, NodeId } from '#harness/core/model/types';
 import { type Anomaly, abstained, type Checker, invalid, measured, unknown, valid } from '#harness/core/model/verdict';
 import { longOutage } from '#workloads/search/long-outage';
+import { settling } from '#workloads/search/unsettled';
 import { endOf, errorOf, hasExited, injected, isOk } from './history.ts';
 import { noiseOf, notesOf } from './limits.ts';
 import { withoutToleratedDamage } from './minority.ts';
@@ -46,6 +47,8 @@ export const recovered = (mayRefuse: (history: History) => readonly NodeId[]): C
 /** Times the outages between the faults of a search. A node that has exited for good, or may refuse, is left to the recovery phase. */
 export const servesAfterRounds = (mayRefuse: (history: History) => readonly NodeId[]): Checker =>
   longOutage({ noiseOf, isExcepted: (history) => mayRefuse(history).length > 0 || finalExitsOf(history).length > 0 });
+
+export const settlesAfterRounds: Checker = settling(noiseOf);
 
 /** With more noise than this, a timeout proves nothing. */
 const busyHost = milliseconds(500);

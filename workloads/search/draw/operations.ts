@@ -89,7 +89,11 @@ function drawAbsence(swarm: Swarm, work: Move): Draft[] {
   const soon = (move: Move): Draft => after(between(0.1, 0.5), 'leader', move);
   const comeBack = random.chance(0.5) ? after : onceServed;
   return [
-    onceServed(0, random.pick<Role>(['follower', 'follower', 'leader']), { do: 'leave', by: nemesis(), othersReturn: true }),
+    onceServed(0, random.pick<Role>(['follower', 'follower', 'leader']), {
+      do: 'leave',
+      by: nemesis(),
+      othersReturn: true,
+    }),
     onceServed(0, 'leader', work),
     ...sometimes(swarm, 0.7, silence),
     ...repeat(hooks.length > 0 ? random.int(0, 2) : 0, () => [soon(anyHook(swarm))]),

@@ -2,7 +2,7 @@
 
 import type { JsonObject, NodeId } from '#harness/core/model/types';
 import { aimedAt, canInject } from '../faults.ts';
-import type { Disruption } from '../play/disruptions.ts';
+import { type Disruption, runningAmong } from '../play/disruptions.ts';
 import { surplusOf } from '../play/roles.ts';
 import {
   type MoveContext,
@@ -37,11 +37,14 @@ export async function leave(context: MoveContext, move: MoveOf<'leave'>): Promis
   round.load.track(disruptions.end(ending));
 }
 
-export async function bringBack({ round, step, nodes, tell }: MoveContext): Promise<void> {
+export async function bringBack({ round, search, step, nodes, tell }: MoveContext): Promise<void> {
   const ending = round.disruptions.active.filter(
     (one) => step.role === 'all' || one.nodes.some((node) => nodes.includes(node)),
   );
   if (ending.length === 0) return;
+  // After any other trigger, the moment matters.
+  if (step.trigger.on === 'time' && search.generation.watchedNodes !== undefined)
+    await search.watchers.moveTo(search, runningAmong(ending));
   tell(describeEnds(ending));
   await endDisruptions(round, ending);
 }

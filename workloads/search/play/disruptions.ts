@@ -12,6 +12,12 @@ export interface Disruption {
   heal(): Promise<void>;
 }
 
+/** The nodes that these have taken away, but whose processes still take requests, now or when they resume. */
+export const runningAmong = (disruptions: readonly Disruption[]): NodeId[] =>
+  disruptions
+    .filter(({ nemesis }) => ['partition', 'pause', 'disk-slow'].includes(nemesis))
+    .flatMap(({ nodes }) => nodes);
+
 export class Disruptions {
   /** The nodes whose outage has ended, the latest last. */
   readonly returned: NodeId[] = [];

@@ -68,6 +68,7 @@ export class Watchers {
     if (watcher === undefined) return;
     watcher.movesTo = node;
     watcher.current?.close();
+    await sleep(times.lastEvents * generation.reactsWithin);
   }
 
   async #watchOnce(search: Search, watcher: Watcher, nodes: readonly NodeId[], roundEnd: Promise<void>): Promise<void> {

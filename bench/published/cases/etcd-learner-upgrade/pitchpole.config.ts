@@ -16,6 +16,9 @@ export default only(
     }),
     withSnapshots(go),
     {
+      // A member that is being removed panics if it is asked for its status: https://github.com/etcd-io/etcd/issues/21966
+      inspect: async (at) => Object(await (await fetch(`http://${at}/debug/vars`)).json())['raft.status'],
+      leads: ({ raftState, term }) => raftState === 'StateLeader' && { term: Number(term) },
       newMember: { environment: { ETCD_INITIAL_CLUSTER_STATE: 'existing' } },
       upgrade: { mounts: [{ from: new URL('../../next', import.meta.url), to: '/app' }] },
     },

@@ -11,7 +11,7 @@ import type { ContractService } from '#harness/service/contracts/contract';
 import { usableResults } from '../client.ts';
 import { type ContractDefinition, functionNameOf, type Given, type Plan } from '../definition.ts';
 import { damagedMinority } from '../minority.ts';
-import { recovered, servesAfterRounds, unrepairedNodes } from '../recovery.ts';
+import { recovered, servesAfterRounds, settlesAfterRounds, unrepairedNodes } from '../recovery.ts';
 import { onBusyHost } from '../time/busy-host.ts';
 import { triesCandidates, withValidProposal } from '../unpromised.ts';
 import { measuredPromises, soughtEvidence } from './evidence.ts';
@@ -84,6 +84,7 @@ export function scenarioOf<Promises extends object>(
       ...(definition.candidates === undefined || !checksAll ? [] : [triesCandidates(definition, given, adaptRule)]),
       recovered(mayRefuse),
       ...(hasEpisodes && !isLibrary && !timesOutages ? [servesAfterRounds(mayRefuse)] : []),
+      ...(hasEpisodes && !isLibrary ? [settlesAfterRounds] : []),
       ...own.checkers,
     ],
     acceptedCrashes: own.acceptedCrashes ?? [],

@@ -3,6 +3,7 @@
 import { exemptionNote } from '#harness/core/exemptions/exemptions';
 import { formatDuration } from '#harness/core/measure/format';
 import type { Operation } from '#harness/core/model/types';
+import { runningAmong } from '../disruptions.ts';
 import { presentNodes, type RoundState } from '../state.ts';
 import { dutyOf } from './duty.ts';
 import { insistOnWrite } from './insist.ts';
@@ -41,9 +42,7 @@ export async function awaitWriteAndAskAbsent(round: RoundState): Promise<Operati
   const { replicas } = search.generation;
   const write = await awaitWrite(round);
   if (write === undefined || !replicas?.electsLeader) return write;
-  const running = disruptions.active
-    .filter(({ nemesis }) => ['partition', 'pause', 'disk-slow'].includes(nemesis))
-    .flatMap(({ nodes }) => nodes);
+  const running = runningAmong(disruptions.active);
   for (const node of replicas.readers.filter((reader) => running.includes(reader)))
     load.track(replicas.readNewest(node));
   if (search.generation.watchedNodes !== undefined) load.track(search.watchers.moveTo(search, running));
