@@ -237,7 +237,7 @@ describe("a user's own workload", () => {
   });
 
   it('passes only in part if its generator ends', async () => {
-    const run = await search(withOwn({ generator: (plan) => limit(150, deliveries.generator(plan)) }));
+    const run = await search(withOwn({ generator: (plan) => limit(250, deliveries.generator(plan)) }));
     expect(untestedOf(run.verdicts).join()).toContain('the workload ended in round');
   });
 });

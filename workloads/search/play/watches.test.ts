@@ -11,7 +11,7 @@ it('moves one watcher to a node that is away, and resumes after its last event',
     tally: new Tally(),
     // Only the wait for the last events ends, so each watch stays open until it is closed.
     sleep: (time: number) => new Promise((resolve) => time === 100 && resolve(undefined)),
-    async send({ node, input, until }) {
+    async send({ node, input, until }: { node: string; input: number | null; until: Promise<void> }) {
       opened.push(`${node} from ${input}`);
       await until;
       return { action: 'watch', completion: { type: 'ok', output: [{ key: 'k', value: 1, version: 7 }] } };
