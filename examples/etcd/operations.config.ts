@@ -16,7 +16,8 @@ const etcd = defineService({
   }),
   newMember: { environment: { ETCD_INITIAL_CLUSTER_STATE: 'existing' } },
   ...(existsSync(next) && { upgrade: { mounts: [{ from: next, to: '/app' }] } }),
-  progress: ({ raftAppliedIndex }) => Number(raftAppliedIndex),
+  // `raftAppliedIndex` would not do: after a snapshot, it keeps its old value until the next write.
+  progress: ({ header }) => Number(Object(header).revision),
   implements: consensus({ electionTimeout: '2s', survives: 'power-loss', client, hooks }),
 });
 
