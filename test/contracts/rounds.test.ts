@@ -102,6 +102,17 @@ describe('written steps', () => {
     expect(valid).toBe('valid');
   });
 
+  it('let a disk go on when its node has crashed, so that the node can start', async () => {
+    const restart: Move = { do: 'restart', by: 'kill' };
+    const { history, valid } = await play(
+      roundOf('read', [served, 'leader', { do: 'hang-disk' }], [served, 'all', restart]),
+    );
+    const [hang] = faultsOf(history);
+    const start = history.events.findLast(({ kind, node }) => kind === 'started' && node === hang?.nodes[0]);
+    expect(hang?.until).toBeLessThanOrEqual(start?.at ?? 0);
+    expect(valid).toBe('valid');
+  });
+
   it('send a flood to the nodes that are present, and wait for it', async () => {
     const flood: Move = { do: 'flood', count: 500 };
     const { history, valid } = await play(roundOf('read', [served, 'leader', swap], [served, 'leader', flood]));

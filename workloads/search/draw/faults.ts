@@ -199,7 +199,10 @@ const hangingDisks: RoundKind = {
     repeat(swarm.random.int(1, 2), () => [
       onceServed(swarm.between(0, 1), swarm.random.chance(0.8) ? 'leader' : 'any', { do: 'hang-disk' }),
       ...swarm.followUps(),
-      allReturn(swarm.between(1.5, 5)),
+      // A power cut shows what the node has acknowledged without its disk.
+      ...(swarm.abilities.crashes.includes('power') && swarm.random.chance(0.25)
+        ? [after(swarm.between(0.2, 1), 'all', { do: 'restart', by: 'power' }), allReturn(0)]
+        : [allReturn(swarm.between(1.5, 5))]),
       // What the node does with its backlog shows only under load.
       after(swarm.between(0, 1), 'leader', requests(swarm.random)),
     ]),

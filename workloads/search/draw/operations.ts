@@ -109,7 +109,8 @@ const quietAbsences: RoundKind = {
   trials: { weight: 8, rounds: 1 },
   rates: [0, 0, 0.1],
   hookShare: 0.1,
-  endings: ['read'],
+  // If only a leader serves reads, nothing else shows what the node has caught up with.
+  endings: ['each-leads'],
   isPossible: ({ moves }) => moves.includes('leave'),
   draw: (swarm) => drawAbsence(swarm, requests(swarm.random)),
 };
@@ -121,7 +122,6 @@ export const busyAbsences: RoundKind = {
   ...quietAbsences,
   name: 'absences with many writes',
   trials: { weight: 1, rounds: 1, cost: 4 },
-  endings: ['read', 'each-leads'],
   isPossible: ({ moves }) => moves.includes('flood'),
   draw: (swarm) => drawAbsence(swarm, { do: 'flood', count: swarm.random.pick(floodSizes) }),
 };

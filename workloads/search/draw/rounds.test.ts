@@ -98,6 +98,12 @@ it('gives more trials to the kind of round and the hook that have been tried lea
   expect(same.length).toBeGreaterThan(400);
 });
 
+it('makes a node lead after it has missed a flood, because only a leader may answer from its own data', () => {
+  const rounds = trialsOf(most).flat();
+  const floods = rounds.filter(({ steps }) => steps.some(({ move }) => move.do === 'flood'));
+  expect(new Set(floods.map(({ ending }) => ending))).toEqual(new Set(['each-leads']));
+});
+
 it('goes on with load alone if no fault is allowed', () => {
   const [, second, third] = drawRounds({ ...least, moves: ['return', 'silence'] }, createRandom(1), 1000);
   expect([second?.kind, third?.kind]).toEqual(['load without faults', 'load without faults']);
