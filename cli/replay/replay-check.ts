@@ -1,6 +1,7 @@
 /** Tells whether the replay of a real system is still the run that was recorded. Its variables, images or code may have changed. */
 
 import { differences, recordedFindings } from '../../controller/results/provenance.ts';
+import { stoppedSpin } from '../../harness/core/faults/caveats.ts';
 import type { Finding } from '../../harness/core/model/finding.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import type { History, HistoryHeader, Provenance } from '../../harness/core/model/types.ts';
@@ -34,6 +35,8 @@ export interface ReplayCheck {
 }
 
 const correction = 'probably because the simulator has been made more like Linux since then';
+const spin =
+  'probably because the simulator had to stop a spinning thread after real time. Give a JVM the flag -Xbatch';
 const causes = "because the application's code, its packages, its environment, a server or Node.js has changed";
 
 export function createReplayCheck(options: ReplayCheckOptions): ReplayCheck {
@@ -67,7 +70,9 @@ export function createReplayCheck(options: ReplayCheckOptions): ReplayCheck {
           ? hasRecordedHash(findings, run, options)
           : options.isChanged || isSameHistory(stored, run.history);
       isCorrected = !isSame && stored !== undefined && precedesCorrections(stored);
-      if (!isSame) report([`it is another execution, ${isCorrected ? correction : causes}`]);
+      const hasSpun = run.history.events.some(({ data }) => data === stoppedSpin);
+      const otherwise = hasSpun ? spin : causes;
+      if (!isSame) report([`it is another execution, ${isCorrected ? correction : otherwise}`]);
       return found;
     },
   };

@@ -8,6 +8,10 @@ import { measured, type Verdict, valid } from '../model/verdict.ts';
 /** Its data is a clause without times or varying sizes, so that the caveats of many runs can be merged. */
 export const caveatNote = 'caveat';
 
+/** The text of a node's note. The count of such a loop is the only thing in the simulator that depends on real time. */
+export const stoppedSpin =
+  'a thread that counts while it spins was stopped after real time, so the run may not replay exactly';
+
 const checker = 'caveats';
 const maxShown = 5;
 

@@ -3,7 +3,9 @@ import { only, smallJava } from '../../kit/containers.ts';
 import { hooks } from '../../kit/raft/cluster.ts';
 import { registers } from '../../kit/registers.ts';
 
-const JDK_JAVA_OPTIONS = '--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED';
+// Its queues spin. With `-Xbatch`, a simulated run repeats all the same.
+const JDK_JAVA_OPTIONS =
+  '-Xbatch --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED';
 
 export default only(
   defineService({

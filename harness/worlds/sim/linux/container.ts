@@ -285,6 +285,9 @@ export class Container implements RunningProgram {
       case 'missing':
         gaps.missingCall(callNames.get(values[0]) ?? '', `${bytes} ${values[1] < 256 ? values[1] : hex(values[1])}`);
         break;
+      case 'stopped-spin':
+        gaps.stoppedSpin();
+        break;
       default:
         this.sockets.take(notice);
     }

@@ -1,4 +1,5 @@
 /** Keeps track of what a program has asked for and the simulator lacks, so that no failure is blamed on the program for it. */
+import { stoppedSpin } from '#harness/core/faults/caveats';
 import { seconds } from '#harness/core/model/define';
 import { SimulationRefusal } from '#harness/core/util/errors';
 import type { Machine } from '../programs/machine.ts';
@@ -24,6 +25,11 @@ export class Gaps {
 
   missingFile(path: string): void {
     this.note(path, `the file \`${path}\``);
+  }
+
+  /** That is no gap, but the run may not repeat. */
+  stoppedSpin(): void {
+    this.machine.substitute(stoppedSpin);
   }
 
   /** That is no gap, because the call fails in Docker too, unless the container has a seccomp profile of its own. */

@@ -19,6 +19,7 @@ export const noticeTypes = [
   'forked',
   'exited',
   'missing',
+  'stopped-spin',
   'booted',
   'idle',
   'flush',

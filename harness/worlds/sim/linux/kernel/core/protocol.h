@@ -29,6 +29,7 @@ typedef enum {
   NOTICE_FORKED,        // parent, child
   NOTICE_EXITED,        // process, wait status
   NOTICE_MISSING,       // system call, the value that is not supported; what that value is
+  NOTICE_STOPPED_SPIN,  // thread, whose loop counts in its registers
 
   // After one of these, the kernel waits for commands.
   NOTICE_BOOTED,  // whether CPUID is masked, four words of CPU features

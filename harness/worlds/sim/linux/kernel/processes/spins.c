@@ -135,6 +135,7 @@ void preempt_spinner(void) {
   LOG(LOG_SPIN, 0);
   silent_ticks = 0;
   current->counts_in_spin = loop.ignores_registers;
+  if (current->counts_in_spin) NOTIFY(NOTICE_STOPPED_SPIN, current->id);
   block(NULL, after(FIRST_PAUSE << MIN(current->spins, PAUSE_DOUBLINGS)), UNINTERRUPTIBLE);
   current->spins++;
   deliver_signals(false);
