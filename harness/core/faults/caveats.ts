@@ -8,7 +8,7 @@ import { measured, type Verdict, valid } from '../model/verdict.ts';
 /** Its data is a clause without times or varying sizes, so that the caveats of many runs can be merged. */
 export const caveatNote = 'caveat';
 
-/** The text of a node's note. The count of such a loop is the only thing in the simulator that depends on real time. */
+/** The text of a node's note. It is no caveat, because it limits the replay and not what a pass proves. */
 export const stoppedSpin =
   'a thread that counts while it spins was stopped after real time, so the run may not replay exactly';
 

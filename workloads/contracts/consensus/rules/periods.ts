@@ -61,7 +61,8 @@ export function nodesLostTo({ nemesis, nodes, options }: Fault, members: readonl
   // A leader that can still send keeps the others from electing a new one, until it is paused.
   if (nemesis === 'drip' || nemesis === 'stall') return members;
   // So does one whose disk hangs.
-  if (nemesis === 'slow' || options.hangs === 'yes') return members;
+  if (options.hangs === 'yes') return members;
+  if (nemesis === 'slow') return members;
   if (nemesis !== 'partition') return nodes;
   // Raft need not make progress while links are cut only in one direction, or only between some nodes.
   if (options.side === undefined) return members;
