@@ -35,8 +35,7 @@ export interface ReplayCheck {
 }
 
 const correction = 'probably because the simulator has been made more like Linux since then';
-const spin =
-  'probably because the simulator had to stop a spinning thread after real time. Give a JVM the flag -Xbatch';
+const spin = 'probably because the simulator had to stop a spinning thread after real time';
 const causes = "because the application's code, its packages, its environment, a server or Node.js has changed";
 
 export function createReplayCheck(options: ReplayCheckOptions): ReplayCheck {

@@ -67,6 +67,8 @@ const firstRevisionWith = {
   namedGaps: 5,
   /** Simulated nodes have private addresses if one of them is a Linux program. */
   privateAddresses: 5,
+  /** The simulator starts each JVM with `-Xbatch`. */
+  jvmFlag: 5,
   /** A round ends only when its group has settled. */
   settling: 5,
   /** A search is partial if it never called one of its hooks. */

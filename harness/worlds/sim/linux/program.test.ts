@@ -154,8 +154,9 @@ describe.skipIf(lacksLinux('simulated Linux programs'))('a Linux program', { tim
 
   test('lets other threads run if one counts for ever, and then ends the run', async () => {
     const lines: string[] = [];
-    const run = runCase(['count_for_ever'], { logCall: (line) => lines.push(line) });
-    await expect(run).rejects.toThrow('A thread of n1 spins');
+    const bed = await startCase(['count_for_ever'], { logCall: (line) => lines.push(line) });
+    await expect(bed.runUntil(() => bed.exits.length > 0)).rejects.toThrow('A thread of n1 spins');
+    expect([...bed.substitutions]).toEqual([expect.stringContaining('may not replay exactly')]);
     expect(lines.filter((line) => line.includes('getppid'))).not.toEqual([]);
   });
 });

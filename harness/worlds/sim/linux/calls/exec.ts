@@ -5,6 +5,7 @@ import { basename, join } from 'node:path';
 import { getSystemErrorMap } from 'node:util';
 import { At, Errno, longAt } from '../abi.ts';
 import { parseElf } from '../elf/elf.ts';
+import { withJvmFlag } from '../elf/jvm.ts';
 import { type Binary, type Launch, loadProgram } from '../elf/load.ts';
 import type { Inode } from '../files/inode.ts';
 import { existing, lookUp } from '../files/lookup.ts';
@@ -76,7 +77,8 @@ function execute(
       depth + 1,
     );
   } else {
-    load(caller, inode, { path, args, environment });
+    const words = caller.system.options.addsNoJvmFlag ? args : withJvmFlag(inode, args);
+    load(caller, inode, { path, args: words, environment });
   }
   // A script gives the process its own name, and not that of its interpreter.
   caller.process.name = Buffer.from(basename(path)).toString('utf8', 0, maxNameSize);

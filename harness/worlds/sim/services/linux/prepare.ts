@@ -37,10 +37,10 @@ export interface LinuxPrograms {
   readonly provenance: Provenance;
   /** How the run differs from one on containers, one sentence each. */
   readonly notices: readonly string[];
-  deploy(id: NodeId, probes: Probes): Promise<DeployedProgram>;
+  deploy(id: NodeId, ofRun: RunOptions): Promise<DeployedProgram>;
 }
 
-type Probes = Pick<LinuxOptions, 'logCall' | 'codeWatch'>;
+type RunOptions = Pick<LinuxOptions, 'logCall' | 'codeWatch' | 'addsNoJvmFlag'>;
 
 interface Prepared {
   readonly container: SystemContainer;
@@ -99,7 +99,7 @@ export async function prepareLinux(
       ...(absent.length > 0 && { variables: { [emptyRootVariable]: absent.map(({ name }) => name).join(',') } }),
     },
     notices,
-    deploy: (id, probes) => deploy(id, prepared, probes),
+    deploy: (id, ofRun) => deploy(id, prepared, ofRun),
   };
 }
 
@@ -127,10 +127,10 @@ function laterPlans(
     );
 }
 
-async function deploy(id: NodeId, all: ReadonlyMap<string, Prepared>, probes: Probes): Promise<DeployedProgram> {
+async function deploy(id: NodeId, all: ReadonlyMap<string, Prepared>, ofRun: RunOptions): Promise<DeployedProgram> {
   const { container, root, options } = all.get(id) as Prepared;
   const later = [...all].filter(([name]) => name.startsWith(`${id} after `)).map(([, one]) => one);
-  const program = await linuxProgram({ ...options, ...probes });
+  const program = await linuxProgram({ ...options, ...ofRun });
   const { environment, command, healthCheck } = options;
   return {
     program,
@@ -141,7 +141,7 @@ async function deploy(id: NodeId, all: ReadonlyMap<string, Prepared>, probes: Pr
       ...defined({ stopSignal: container.stopSignal ?? root.config.StopSignal }),
     },
     ...(healthCheck !== undefined && { isHealthy: program.isHealthy }),
-    redeploy: (changes) => program.redeploy({ ...(all.get(nameOf(id, changes)) as Prepared).options, ...probes }),
+    redeploy: (changes) => program.redeploy({ ...(all.get(nameOf(id, changes)) as Prepared).options, ...ofRun }),
     laterSettings: later.map((one) => ({ ...one.container, environment: one.options.environment })),
   };
 }
