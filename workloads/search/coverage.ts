@@ -36,6 +36,8 @@ const mainMoves: readonly (readonly [Move['do'], string])[] = [
   ['lose-answers', 'lost answers'],
   ['damage', 'damaged replicas'],
   ['crash-at-site', 'crashes at file operations'],
+  ['roll', 'rolling restarts'],
+  ['hang-disk', 'hanging disks'],
 ];
 
 export function coverageOf(search: Search, abilities: Abilities): SearchCoverage {

@@ -6,7 +6,8 @@ import type { NodeId } from '#harness/core/model/types';
 import type { Generation } from '../generation.ts';
 import type { MoveContext, MoveOf, Search } from '../play/state.ts';
 import { nameOf } from '../play/words.ts';
-import { canLeave, endDisruptions, takeAway } from './outages.ts';
+import { endDisruptions, takeAway } from './outages.ts';
+import { nextToStop } from './roll.ts';
 
 export const returnsEmpty = ({ cluster }: Pick<Search, 'cluster'>): boolean =>
   cluster.redeployment?.changes.includes('newMember') === true && cluster.redeployment.apply !== undefined;
@@ -22,19 +23,15 @@ export function nodesToUpgrade(
   return replicas?.nodes() ?? cluster.nodes;
 }
 
-/** Stops a node, and starts it from the other release. If the step's node has that already, another takes its place. */
-export async function upgrade(
-  { round, search, nodes, random, tell }: MoveContext,
-  { back }: MoveOf<'upgrade'>,
-): Promise<void> {
+/** Stops a node, and starts it from the other release. */
+export async function upgrade(context: MoveContext, { back }: MoveOf<'upgrade'>): Promise<void> {
+  const { round, search, tell } = context;
   const all = nodesToUpgrade(search, search.generation);
   const isComplete = (): boolean => all.every((one) => changesOf(search, one).has('upgrade'));
   // Once all nodes have the new release, a service may begin to write its new formats.
   if (back && (!search.cluster.redeployment?.toleratesRollback || (all.length > 1 && isComplete()))) return;
-  const candidates = all.filter(
-    (node) => changesOf(search, node).has('upgrade') === back && canLeave(round, node, 'stop'),
-  );
-  const [node] = [...nodes.filter((one) => candidates.includes(one)), ...random.shuffle(candidates)];
+  const waiting = all.filter((one) => changesOf(search, one).has('upgrade') === back);
+  const node = nextToStop(context, waiting);
   if (node === undefined) return;
   tell(`${nameOf(search, [node])} is stopped, and starts again from the ${back ? 'old' : 'new'} release`);
   const outages = await takeAway(round, [node], 'stop');

@@ -19,12 +19,17 @@ export function nodesToStop(
   );
 }
 
-/** Stops a node, and starts it again. If the step's node has had its turn, another takes its place. */
-export async function roll({ round, search, nodes, random, tell }: MoveContext): Promise<void> {
-  const candidates = nodesToStop(search, search.generation).filter(
-    (node) => !round.rolled.has(node) && canLeave(round, node, 'stop'),
-  );
-  const [node] = [...nodes.filter((one) => candidates.includes(one)), ...random.shuffle(candidates)];
+/** The step's node, or another of those that wait for their turn. */
+export function nextToStop({ round, nodes, random }: MoveContext, waiting: readonly NodeId[]): NodeId | undefined {
+  const candidates = waiting.filter((node) => canLeave(round, node, 'stop'));
+  return [...nodes.filter((node) => candidates.includes(node)), ...random.shuffle(candidates)][0];
+}
+
+/** Stops a node, and starts it again. */
+export async function roll(context: MoveContext): Promise<void> {
+  const { round, search, tell } = context;
+  const waiting = nodesToStop(search, search.generation).filter((node) => !round.rolled.has(node));
+  const node = nextToStop(context, waiting);
   if (node === undefined) return;
   tell(`${nameOf(search, [node])} is stopped, and starts again`);
   round.rolled.add(node);

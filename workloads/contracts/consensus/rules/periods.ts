@@ -50,7 +50,19 @@ export function periodsOf(history: History, members: readonly NodeId[], delays: 
     const absent = absences.filter((one) => one.from < to && from < one.to).map(({ node }) => node);
     const lost = [...absent, ...faults.flatMap((fault) => nodesLostTo(fault, members))];
     const left = members.filter((node) => !lost.includes(node));
-    return { from, to, faults, majority: left.length > members.length / 2 ? left : [] };
+    // A leader whose disk hangs keeps the others from electing a new one, and may not say that it leads.
+    const mayBeBlocked =
+      faults.some(({ options }) => options.hangs === 'yes') && !keepsLead(history, left, { from, to });
+    return { from, to, faults, majority: left.length > members.length / 2 && !mayBeBlocked ? left : [] };
+  });
+}
+
+/** Whether one of the nodes claimed to lead each time that it was inspected. */
+function keepsLead({ observations }: History, nodes: readonly NodeId[], { from, to }: Interval): boolean {
+  const samples = observations.filter(({ at }) => from <= at && at < to);
+  return nodes.some((node) => {
+    const own = samples.filter((sample) => sample.node === node);
+    return own.length > 0 && own.every(({ leads }) => leads !== undefined);
   });
 }
 
@@ -60,8 +72,6 @@ export function nodesLostTo({ nemesis, nodes, options }: Fault, members: readonl
   if (nodes.some((node) => !members.includes(node))) return members;
   // A leader that can still send keeps the others from electing a new one, until it is paused.
   if (nemesis === 'drip' || nemesis === 'stall') return members;
-  // So does one whose disk hangs.
-  if (options.hangs === 'yes') return members;
   if (nemesis === 'slow') return members;
   if (nemesis !== 'partition') return nodes;
   // Raft need not make progress while links are cut only in one direction, or only between some nodes.

@@ -5,7 +5,7 @@ import { formatDuration } from '#harness/core/measure/format';
 import type { Operation } from '#harness/core/model/types';
 import { runningAmong } from '../disruptions.ts';
 import { presentNodes, type RoundState } from '../state.ts';
-import { dutyOf } from './duty.ts';
+import { dutyOf, mayHungNodeLead } from './duty.ts';
 import { insistOnWrite } from './insist.ts';
 import { tryWrite } from './try-write.ts';
 
@@ -27,8 +27,11 @@ export async function awaitWrite(round: RoundState): Promise<Operation | undefin
     }
     case 'must-serve': {
       const write = await insistOnWrite(round, asked);
-      const outage = `${duty.members.join(', ')} acknowledged no write within ${formatDuration(duty.within)}`;
-      return write ?? search.giveUp(outage);
+      if (write !== undefined) return write;
+      if (!mayHungNodeLead(round))
+        return search.giveUp(`${duty.members.join(', ')} acknowledged no write within ${formatDuration(duty.within)}`);
+      search.note(exemptionNote, 'broken-links');
+      return undefined;
     }
   }
 }

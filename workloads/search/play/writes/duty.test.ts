@@ -21,3 +21,12 @@ it.each([
   if (doubted !== undefined) round.removals.push({ node: doubted, isCertain: false });
   expect(dutyOf(round).kind).toBe(kind);
 });
+
+it.each([
+  ['n1', 'broken-links'],
+  ['n2', 'must-serve'],
+])('while n1 leads and the disk of %s hangs, it is %s', (node, kind) => {
+  const { round } = fakeGroup();
+  round.disruptions.add({ ...outage(node, 'disk-slow'), async heal() {} });
+  expect(dutyOf(round).kind).toBe(kind);
+});

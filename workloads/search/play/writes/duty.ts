@@ -21,10 +21,13 @@ export function dutyOf(round: RoundState): Duty {
   const within = replicas?.provesOutageAfter;
   const members = without(present, [...removedNodes(round), search.damaged]).filter((node) => !hasExited(search, node));
   if (within === undefined || members.length < majorityOf(search)) return { kind: 'unpromised' };
-  const areConnected = disruptions.active.every(
-    ({ kind, nemesis }) => kind === 'outage' && nemesis !== 'drip' && nemesis !== 'disk-slow',
-  );
-  return areConnected ? { kind: 'must-serve', members, within } : { kind: 'broken-links' };
+  const areConnected = disruptions.active.every(({ kind, nemesis }) => kind === 'outage' && nemesis !== 'drip');
+  return areConnected && !mayHungNodeLead(round) ? { kind: 'must-serve', members, within } : { kind: 'broken-links' };
 }
+
+/** A leader whose disk hangs still sends heartbeats, and may not say that it leads. Only another leader rules that out. */
+export const mayHungNodeLead = (round: RoundState): boolean =>
+  round.disruptions.active.some(({ nemesis }) => nemesis === 'disk-slow') &&
+  round.search.leaders.among(presentNodes(round)) === undefined;
 
 export const hasExited = ({ soFar }: Search, node: NodeId): boolean => lastChangeOf(soFar(), node)?.kind === 'crashed';
