@@ -39,9 +39,14 @@ const leastTriedShare = 0.1;
  * Picks one of the items, or sometimes the one that earlier trials have tried least. It takes equally many random
  * numbers in both cases, so most trials of a search are the same as their seeds alone would give.
  */
-export function pickOrLeastTried<Item>(random: Random, items: readonly Item[], triesOf: (item: Item) => number): Item {
+export function pickOrLeastTried<Item>(
+  random: Random,
+  items: readonly Item[],
+  triesOf: (item: Item) => number,
+  share = leastTriedShare,
+): Item {
   const [usual, other] = [random.pick(items), random.pick([...new Set(items)])];
-  if (!random.chance(leastTriedShare)) return usual;
+  if (!random.chance(share)) return usual;
   return items.reduce((least, item) => (triesOf(item) < triesOf(least) ? item : least), other);
 }
 

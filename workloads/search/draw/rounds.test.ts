@@ -89,13 +89,20 @@ it('draws rounds that a history can store, and a misspelt step there is refused'
 it('gives more trials to the kind of round and the hook that have been tried least, and leaves most as they are', () => {
   const abilities = { ...most, hooks: ['snapshot', 'transfer'] };
   const usual = trialsOf(abilities);
-  const rounds = Object.fromEntries(usual.flat().map(({ kind }) => [`of ${kind}`, kind === 'long outages' ? 0 : 50]));
+  const rounds = Object.fromEntries(usual.flat().map(({ kind }) => [`of ${kind}`, kind === 'long outages' ? 5 : 50]));
   const guided = trialsOf({ ...abilities, tried: { rounds, hooks: { '`snapshot`': 50 } } });
   const count = (trials: unknown[], text: string) => JSON.stringify(trials).split(`"${text}"`).length - 1;
   expect(count(guided, 'long outages')).toBeGreaterThan(2 * count(usual, 'long outages'));
   expect(count(guided, 'transfer')).toBeGreaterThan(count(guided, 'snapshot'));
   const same = guided.filter((trial, seed) => JSON.stringify(trial) === JSON.stringify(usual[seed]));
   expect(same.length).toBeGreaterThan(400);
+});
+
+it('gives half of the trials to a kind of round until it has had a few', () => {
+  const kinds = trialsOf(most).flat();
+  const rounds = Object.fromEntries(kinds.map(({ kind }) => [`of ${kind}`, kind === 'hanging disks' ? 2 : 50]));
+  const trials = trialsOf({ ...most, tried: { rounds } });
+  expect(trials.filter(([first]) => first?.kind === 'hanging disks').length / trials.length).toBeGreaterThan(0.45);
 });
 
 it('makes a node lead after it has missed a flood, because only a leader may answer from its own data', () => {

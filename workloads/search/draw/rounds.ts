@@ -17,6 +17,8 @@ const longTrials = { share: 0.015, rounds: [4, 12] } as const;
 /** With `hasLastingFaults`, the other kinds get this many rounds each before the first single fault. */
 const turnsBeforeLastingFaults = 2;
 const weightOfNeededSingleFaults = 30;
+/** A search of a real server has about a hundred trials, of which the weights would give most kinds only two. */
+const firstTrials = { ofEachKind: 8, share: 0.5 };
 const hookIntervalsMs = [100, 300, 1000];
 
 /** All kinds, in the order in which a long run first plays them. A single fault is the easiest to understand. */
@@ -60,12 +62,18 @@ export function drawTrial(abilities: Abilities, random: Random, burstMs: number)
     const rounds = Array.from({ length: random.int(...longTrials.rounds) }, () => drawRound(random.pick(kinds)));
     return [drawBurst(abilities, random, burstMs), ...rounds];
   }
-  const kind = pickOrLeastTried(random, kinds, (one) => effortSpentOn(one, abilities));
+  const kind = pickKind(random, kinds, abilities);
   const others = kinds.filter((other) => other !== kind);
   const length = kind.earlierRounds === undefined || others.length === 0 ? 0 : random.int(0, kind.earlierRounds);
   // Each kind has the same chance, since the rare ones leave the most behind.
   const earlier = Array.from({ length }, () => drawRound(random.pick([...new Set(others)])));
   return [...earlier, ...Array.from({ length: kind.trials.rounds }, () => drawRound(kind))];
+}
+
+function pickKind(random: Random, kinds: readonly RoundKind[], abilities: Abilities): RoundKind {
+  const effortOf = (kind: RoundKind): number => effortSpentOn(kind, abilities);
+  const isEarly = abilities.tried.rounds !== undefined && kinds.some((kind) => effortOf(kind) < firstTrials.ofEachKind);
+  return pickOrLeastTried(random, kinds, effortOf, isEarly ? firstTrials.share : undefined);
 }
 
 /** In short trials of the usual cost. */
