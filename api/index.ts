@@ -137,6 +137,7 @@ export {
   type StepOptions,
 } from '../harness/service/actions/flow.ts';
 export { type BetweenOptions, between, freshLike } from '../harness/service/actions/values.ts';
+export type { ContainedProgram, ContainedProgramOptions } from '../harness/service/client-program/definition.ts';
 export type { BrowserRequests, ServiceContext, SetupData } from '../harness/service/context.ts';
 export type { Contract } from '../harness/service/contracts/contract.ts';
 export type { ServiceHooks } from '../harness/service/hooks.ts';
@@ -216,7 +217,7 @@ export type { LogOptions } from '../workloads/contracts/log/options.ts';
 export { partitioning } from '../workloads/contracts/partitioning/contract.ts';
 export type { PartitioningOptions } from '../workloads/contracts/partitioning/options.ts';
 export type { ContractCall } from '../workloads/contracts/parts/client.ts';
-export type { WithOptionalClient } from '../workloads/contracts/parts/contract.ts';
+export type { WithOptionalClient, WithProgram } from '../workloads/contracts/parts/contract.ts';
 export type {
   BatchModule,
   BulkheadModule,

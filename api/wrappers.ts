@@ -17,6 +17,12 @@ import type { Checker } from '../harness/core/model/verdict.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { resolveMillis, type WithDurationText } from '../harness/core/util/duration.ts';
 import { runOnce as run } from '../harness/run/run.ts';
+import {
+  type ContainedProgram,
+  type ContainedProgramOptions,
+  containedProgram,
+} from '../harness/service/client-program/definition.ts';
+import { mistake } from '../harness/service/mistakes.ts';
 import type { Service } from '../harness/service/service.ts';
 import {
   type ClientProgramOptions,
@@ -70,21 +76,40 @@ function resolveFaults(faults: NonNullable<ServiceInput['faults']>): Service['fa
   return Object.fromEntries(Object.entries(faults).map(([name, plans]) => [name, plans.map(resolve)]));
 }
 
+type Command = readonly [program: string, ...args: string[]];
+
 /**
- * Creates a client that is a program in any language. It exchanges lines of JSON over standard input and output.
+ * Creates a client that is a program in any language. It exchanges lines of JSON over standard input and output. With `container`,
+ * it runs inside the run, in both worlds, and can be the `client` of a contract.
  *
  * @param command the program and its arguments. No shell is involved.
  * @example
+ * clientProgram(['/client'], { container: { image: 'my-client' }, status: ['leads'] });
+ */
+export function clientProgram(command: Command, options: WithDurationText<ContainedProgramOptions>): ContainedProgram;
+/**
+ * Without `container`, the program runs on the host, and serves a workload on containers.
+ *
+ * @example
  * clientProgram(['python3', 'client.py'], { timeoutMs: '2s' });
  */
-export const clientProgram = (
-  command: readonly [program: string, ...args: string[]],
-  options: WithDurationText<ClientProgramOptions> = {},
-): ClientFactory =>
-  Object.assign(createClientProgram(command, resolveMillis<ClientProgramOptions>(options)), {
+export function clientProgram(command: Command, options?: WithDurationText<ClientProgramOptions>): ClientFactory;
+export function clientProgram(
+  command: Command,
+  options: WithDurationText<ClientProgramOptions> | WithDurationText<ContainedProgramOptions> = {},
+): ClientFactory {
+  if ('container' in options) return containedProgram(command, resolveMillis<ContainedProgramOptions>(options));
+  const key = ['operations', 'hooks', 'status'].find((one) => one in options);
+  if (key !== undefined)
+    throw mistake(
+      `\`${key}\` of \`clientProgram\` needs a \`container\`.`,
+      "Add `container: { image: '…' }`, or remove it.",
+    );
+  return Object.assign(createClientProgram(command, resolveMillis<ClientProgramOptions>(options)), {
     programCommand: command,
     programOptions: options,
   });
+}
 
 type FullRunResult = RunResult & { readonly history: History; readonly interrupted: boolean };
 

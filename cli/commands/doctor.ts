@@ -1,9 +1,11 @@
 /** `pitchpole doctor`: checks what this machine supports by trying it, and lists the leftovers of dead runs. */
+
 import { Chalk } from 'chalk';
 import type { Context } from '../../controller/context.ts';
 import { openProject } from '../../controller/lookup.ts';
 import { noSuch } from '../../controller/options/values.ts';
 import type { Registry } from '../../controller/registry.ts';
+import { otherContainersOf } from '../../harness/core/client-program/model.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import type { WorldKind } from '../../harness/core/model/types.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
@@ -99,7 +101,7 @@ function imagesOf({ system, roles, defaultNodes, reference }: Target): Pick<Exam
   const nodes = Object.keys(roles(defaultNodes));
   const containers = [
     ...nodes.map((node) => system.container(node, nodes, reference)),
-    ...Object.values(system.helpers?.(nodes, reference) ?? {}),
+    ...Object.values(otherContainersOf(system, nodes, reference)),
   ];
   const names = new Set(containers.map(({ image }) => image));
   const images = [...names].map((name) => recipesOf(system).find((recipe) => recipe.name === name) ?? name);

@@ -14,6 +14,7 @@ import { validateAccepted } from '../service/accept.ts';
 import { clientOf, settingsOf } from '../service/actions/client.ts';
 import { logInAll, setUp, tryOut } from '../service/actions/trial.ts';
 import { workloadOf } from '../service/actions/workload.ts';
+import { clientProgramOf, withClientProgram } from '../service/client-program/service.ts';
 import { contractsOf } from '../service/contracts/contract.ts';
 import { validateHooks, withHooks } from '../service/hooks.ts';
 import { mistake, preview, refuseUnknownKeys } from '../service/mistakes.ts';
@@ -57,7 +58,8 @@ export function defineService(
 ): Target & { readonly definition: Service } {
   refuseUnknownKeys('`defineService`', definition, Object.keys(serviceKeys));
   const module = resolveModule(definition);
-  const expanded = module?.service ?? definition;
+  const clientProgram = clientProgramOf(definition);
+  const expanded = withClientProgram(module?.service ?? definition, clientProgram);
   const programs = programsOf(expanded);
   const service = withContainers(expanded, programs?.(definition.reference ?? {}));
   const { name, container, helpers, image, setup, users, recordCalls = true, reference = {} } = service;
@@ -153,7 +155,7 @@ export function defineService(
       container,
       recordCalls,
       stubs,
-      ...defined({ helpers, image, programs, changes, holdsOutput: application?.suite && true }),
+      ...defined({ helpers, image, programs, changes, clientProgram, holdsOutput: application?.suite && true }),
       ...status,
     },
     async prepare(connection: Connection, running: string) {

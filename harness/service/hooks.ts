@@ -23,11 +23,14 @@ export type ServiceHooks = Readonly<
   Record<string, (context: ServiceContext & { readonly node: NodeId; readonly input?: NodeId }) => Promise<unknown>>
 >;
 
-const hookTimeout = seconds(30);
+export const hookTimeout = seconds(30);
 /** Keeps a hook apart from an operation of the same name. */
 export const hookAction = (name: string): string => `hooks.${name}`;
 /** The hooks that the search calls with another node as their input. */
 export const memberHooks: readonly string[] = ['transfer', 'leave', 'addLearner', 'join'];
+
+/** Stands for a hook that the workload's client performs by itself. */
+export const hookOfClient: ServiceHooks[string] = async () => {};
 
 /** @throws HarnessError unless they are functions by name */
 export function validateHooks(hooks: ServiceHooks): void {
@@ -81,7 +84,7 @@ export function withHooks(factory: ClientFactory, hooks: ServiceHooks, http: Htt
       close: () => client.close(),
       invoke(invocation, done) {
         const hook = byAction.get(invocation.action);
-        if (hook === undefined) return client.invoke(invocation, done);
+        if (hook === undefined || hook === hookOfClient) return client.invoke(invocation, done);
         return Promise.race([call(connection, hook, invocation.input), timedOut(connection)]).then(done);
       },
     };

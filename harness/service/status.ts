@@ -4,7 +4,7 @@ import type { PlainConnection, StatusHook } from '../core/model/stack/plain-stat
 import type { System, Target } from '../core/model/target.ts';
 import type { Json, JsonObject, NodeId, Observation } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
-import { Refusal } from '../core/util/errors.ts';
+import { Refusal, UnknownPath } from '../core/util/errors.ts';
 import { sendPlain } from './http-request.ts';
 import { isObject } from './json.ts';
 import { mistake, preview, requireFunction } from './mistakes.ts';
@@ -68,10 +68,19 @@ export function statusHooks(status: ServiceStatus, isClientNode: (node: NodeId) 
 
 type Inspect = NonNullable<System['inspect']>;
 
-function hookFrom<Hook extends object>(source: string | Inspect, build: (inspect: Inspect) => Hook): StatusHook<Hook> {
-  if (typeof source !== 'string') return build(source);
-  const over = (connection: PlainConnection): Hook => build(plainStateAt(source, connection));
-  return Object.assign(build(stateAt(source)), { over });
+function hookFrom<Hook extends object>(
+  source: string | StatusHook<Inspect>,
+  build: (inspect: Inspect) => Hook,
+): StatusHook<Hook> {
+  if (typeof source === 'string') {
+    const over = (connection: PlainConnection): Hook => build(plainStateAt(source, connection));
+    return Object.assign(build(stateAt(source)), { over });
+  }
+  const { over } = source;
+  const hook = build(source);
+  return over === undefined
+    ? hook
+    : Object.assign(hook, { over: (connection: PlainConnection) => build(over(connection)) });
 }
 
 const leadsExample = "`leads: (state) => state.role === 'leader' && { term: state.term }`";
@@ -127,12 +136,15 @@ function targetOf(address: string, path: string): { readonly method: string; rea
   return { method: plain === path ? 'GET' : 'POST', url: new URL(`http://${address}${plain}`) };
 }
 
+const statusError = (path: string, status: number): Error =>
+  new (status === 404 || status === 405 ? UnknownPath : Error)(`${path} returned HTTP ${status}`);
+
 async function request(address: string, path: string): Promise<Response> {
   const { method, url } = targetOf(address, path);
   const response = await fetch(url, { method, signal: AbortSignal.timeout(timeoutMs) });
   if (response.ok) return response;
   await response.body?.cancel();
-  throw new Error(`${path} returned HTTP ${response.status}`);
+  throw statusError(path, response.status);
 }
 
 const stateAt = (path: string) => async (address: string) => (await (await request(address, path)).json()) as Json;
@@ -145,7 +157,7 @@ const plainStateAt =
     if (reply.ok) return JSON.parse(await reply.text()) as Json;
     // Only `fetch` follows redirects.
     if (reply.status < 400) return stateAt(path)(address);
-    throw new Error(`${path} returned HTTP ${reply.status}`);
+    throw statusError(path, reply.status);
   };
 
 const isHealthyAt = (path: string) => async (address: string) => (await request(address, path)).ok;

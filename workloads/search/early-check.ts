@@ -5,7 +5,8 @@
 import type { StepControls } from '../../harness/core/model/steps.ts';
 import type { History, Nanos } from '../../harness/core/model/types.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
-import { newAnomaliesIn } from '../../harness/core/test/known.ts';
+import { selfCheckVerdicts } from '../../harness/core/self-checks/verdicts.ts';
+import { isKnown, newAnomaliesIn } from '../../harness/core/test/known.ts';
 import { countWhile } from '../lib/sorted.ts';
 
 /** The whole history is checked whenever it has grown by this factor. */
@@ -27,6 +28,8 @@ export function createEarlyCheck({ rules, soFar, now, sleep }: StepControls): ()
 
   return async () => {
     const whole = soFar();
+    const ownReports = selfCheckVerdicts(whole).flatMap(({ anomalies }) => anomalies);
+    if (ownReports.some((anomaly) => !isKnown(anomaly, whole.header.changed?.known))) return true;
     for (const { key, calledAt } of whole.operations.slice(seen)) {
       if (key !== undefined && !firstUses.has(key)) firstUses.set(key, calledAt);
     }

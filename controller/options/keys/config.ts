@@ -105,6 +105,7 @@ const system = shapeOf<System & ComposeSystem>({
   container: 0,
   changes: checkedElsewhere,
   helpers: 0,
+  clientProgram: checkedElsewhere,
   programs: 0,
   inspect: 0,
   ready: 0,

@@ -14,7 +14,13 @@ export interface AnswerLoss {
 }
 
 /** How long a connection stays silent at most. A repeated write shows only if other clients had time to write in between. */
-const longestSilence: Nanos = 400_000_000;
+export const longestSilence: Nanos = 400_000_000;
+
+export const lostAnswersEvidence = (affected: number): Evidence => ({
+  took: true,
+  affected,
+  how: `${counted(affected, 'connection')} lost an answer and broke`,
+});
 
 export function createAnswerLoss(
   { nodes, share }: FaultOf<'lost-answers'>,
@@ -38,7 +44,7 @@ export function createAnswerLoss(
     },
     end() {
       for (const breakConnection of dueBreaks) breakOnce(breakConnection);
-      return { took: true, affected, how: `${counted(affected, 'connection')} lost an answer and broke` };
+      return lostAnswersEvidence(affected);
     },
   };
 }

@@ -69,6 +69,8 @@ const firstRevisionWith = {
   privateAddresses: 5,
   /** The simulator starts each JVM with `-Xbatch`. */
   jvmFlag: 5,
+  /** Programs are told where to write their assertions, which count, as do the reports of their sanitizers. */
+  selfChecks: 5,
   /** A round ends only when its group has settled. */
   settling: 5,
   /** A search is partial if it never called one of its hooks. */

@@ -1,5 +1,6 @@
 /** Targets (the systems under test, with their nodes, clients and patterns) and the workloads that drive them. */
 
+import type { ClientContainer, RunningClientProgram } from '../client-program/model.ts';
 import type { Nemesis } from '../faults/cluster.ts';
 import type { Generator } from '../generators/generator.ts';
 import type { FaultModel } from '../matrix/fault-model.ts';
@@ -85,6 +86,8 @@ export interface RunningStack {
   ownFolders?(containers: readonly NodeId[]): Promise<readonly OwnFolder[]>;
   /** Leads a command's calls of Docker to this run. Containers of a Compose project only. */
   redirectDocker?(options: RedirectOptions): DockerRedirect | undefined;
+  /** Only if the service has a client program with a container. */
+  readonly clientProgram?: RunningClientProgram;
   /** Whether the run's network has no way out. Containers only. */
   readonly isIsolated?: boolean;
   /** Runs code whose TCP connections may use the names and addresses of the run's network. Containers only. */
@@ -213,6 +216,8 @@ export interface System {
   readonly changes?: ContainerChanges;
   /** Supporting containers by host name, such as a database. They receive no faults and must stay up. */
   helpers?(nodes: readonly NodeId[], variant: VariantSettings): Readonly<Record<string, SystemContainer>>;
+  /** `defineService` sets this from a `clientProgram` with a `container`. */
+  readonly clientProgram?: ClientContainer;
   /** What the simulator runs in place of a container, by service name. Default: what the container's settings imply. */
   programs?(variant: VariantSettings): Readonly<Record<string, ServiceProgram>>;
   /**

@@ -39,10 +39,14 @@ const addCounts = (some: Counts, others: Counts): Counts => merge(some, others, 
 
 export const missedGoals = ({ goals }: SearchCoverage): string[] => Object.keys(goals).filter((goal) => !goals[goal]);
 
+/** A program may have thousands of assertions. */
+const maxItems = 40;
+
 /** "rounds: 3 of single faults; faults: 2 kill, 1 pause" */
 export function describeCoverage({ counts, remarks }: SearchCoverage): string {
   const clauses = Object.entries(counts).flatMap(([heading, items]) => {
     const list = Object.entries(items).flatMap(([item, count]) => (count > 0 ? `${formatCount(count)} ${item}` : []));
+    if (list.length > maxItems) list.splice(maxItems, list.length, `and ${formatCount(list.length - maxItems)} more`);
     const missing = Object.keys(items).filter((item) => items[item] === 0);
     if (missing.length > 0) list.push(`0 ${missing.join('/')}`);
     return list.length === 0 ? [] : `${heading}: ${list.join(', ')}`;

@@ -66,6 +66,9 @@ export class BusyNode extends HarnessError {
   }
 }
 
+/** A node does not know the path of its `health` or `inspect`. It may also be starting still. */
+export class UnknownPath extends Error {}
+
 /** The host stalled for so long that a run was lost. */
 export class HostOverload extends HarnessError {}
 

@@ -9,9 +9,13 @@ import { StoreExplorer, untestable } from './explorer.ts';
 import { confirmedFindings, testName } from './findings.ts';
 
 /** What the config alone rules out. Such a pattern is not part of a run, and is refused if it is named. */
-export function whyInapplicable({ nodes, worlds }: ContractService, { survives }: Store): string | undefined {
+export function whyInapplicable(
+  { nodes, worlds, contracts }: ContractService,
+  { survives }: Store,
+): string | undefined {
   if (nodes.length > 1) return 'it has more than one node';
   if (!worlds.includes('docker')) return 'it has no container';
+  if (contracts.some(({ clientProgram }) => clientProgram !== undefined)) return 'its client is a program';
   return survives === 'nothing' ? "it promises `survives: 'nothing'`" : undefined;
 }
 

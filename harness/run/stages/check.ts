@@ -23,6 +23,7 @@ import { type RunResult, validityOf } from '../../core/model/finding.ts';
 import { isSystem } from '../../core/model/target-kinds.ts';
 import type { History, NodeId } from '../../core/model/types.ts';
 import { type Checker, unknown, type Verdict } from '../../core/model/verdict.ts';
+import { selfCheckVerdicts } from '../../core/self-checks/verdicts.ts';
 import { checkedPart } from '../../core/test/points.ts';
 import { defined } from '../../core/util/defined.ts';
 import { errorMessage, HarnessError } from '../../core/util/errors.ts';
@@ -106,6 +107,7 @@ function checkHistory(
     ...(driver !== undefined && part.operations.length === 0
       ? crashVerdicts(part, crashPolicyOf(config))
       : servingVerdicts(part, isSystem(target), crashPolicyOf(config))),
+    ...selfCheckVerdicts(part),
     ...checkers.map((checker): Verdict => {
       try {
         return checker.check(part);

@@ -61,7 +61,7 @@ export async function prepare(config: RunConfig, secrets: Secrets | undefined): 
   if (config.world === 'sim' && programCommand !== undefined) {
     throw new SimulationRefusal(
       `The \`clientProgram\` of \`${target.name}\` runs on this host, and cannot reach a simulated service.`,
-      'Add `-w docker`.',
+      'Give it a `container`, or add `-w docker`.',
     );
   }
 

@@ -3,6 +3,7 @@
 import type { ResolvedStub } from '../../core/model/stack/stub.ts';
 import type { ClientFactory, FailurePattern, Scenario, Workload } from '../../core/model/target.ts';
 import type { NodeId, WorldKind } from '../../core/model/types.ts';
+import type { ProgramDefinition } from '../client-program/definition.ts';
 import type { HttpOptions } from '../http-session.ts';
 import { mistake, preview } from '../mistakes.ts';
 import type { Store } from './store.ts';
@@ -14,6 +15,8 @@ export interface Contract {
   readonly promises: Readonly<Record<string, unknown>>;
   /** Only if a `module` can implement it. */
   readonly module?: ModuleNeeds;
+  /** Only if its `client` is a program. */
+  readonly clientProgram?: ProgramDefinition;
   /** Adapts the mechanism's scenarios to a service. */
   testsFor(service: ContractService): ContractTests;
 }

@@ -1,4 +1,5 @@
 /** One run of a search, and what it adds to the totals. */
+
 import { caveatsIn } from '../../core/faults/caveats.ts';
 import { malfunctionNote, stoppedNote, unsimulatedNote } from '../../core/faults/malfunction.ts';
 import { episodesOf } from '../../core/measure/episodes.ts';
@@ -11,6 +12,7 @@ import type { History } from '../../core/model/types.ts';
 import { untestedOf } from '../../core/model/verdict.ts';
 import { addCoverage, searchCoverageOf } from '../../core/search/coverage.ts';
 import { noTrials, type TrialTotals } from '../../core/search/trials.ts';
+import { coverageOfAssertions } from '../../core/self-checks/verdicts.ts';
 import type { Concern } from '../../core/test/outcome.ts';
 import { seedText } from '../../core/util/random.ts';
 import { whyInconclusive } from '../results/conclude.ts';
@@ -58,7 +60,10 @@ function totalsOf(run: RunResult, history: History): TrialTotals {
     successes: history.operations.filter(isOk).length,
     nemeses: run.earlyEnd?.isBeforeFaults ? [] : nemesesIn(history),
     untested: run.earlyEnd ? [`a run was cut short (${run.earlyEnd.because})`] : untested,
-    coverage: addCoverage(searchCoverageOf(history) ?? noTrials.coverage, sought),
+    coverage: [sought, coverageOfAssertions(history)].reduce(
+      addCoverage,
+      searchCoverageOf(history) ?? noTrials.coverage,
+    ),
     ...(caveats.length > 0 && { caveats }),
     ...(unfinished !== undefined && { doubt: doubtOf(run.seed, unfinished) }),
   };

@@ -1,5 +1,6 @@
 /** Helper containers that a system needs besides its nodes, such as a database: start order and errors. */
 
+import { otherContainersOf } from '../../core/client-program/model.ts';
 import type { SystemContainer, Target } from '../../core/model/target.ts';
 import type { NodeId, VariantSettings } from '../../core/model/types.ts';
 import { HarnessError } from '../../core/util/errors.ts';
@@ -8,7 +9,7 @@ export type Helpers = Readonly<Record<string, SystemContainer>>;
 
 /** @throws HarnessError if the start order is invalid */
 export function helpersOf({ name, system }: Target, nodes: readonly NodeId[], variant: VariantSettings): Helpers {
-  const helpers = system?.helpers?.(nodes, variant) ?? {};
+  const helpers = otherContainersOf(system, nodes, variant);
   const after = new Map<string, readonly string[]>([
     ...nodes.map((id) => [id, system?.container(id, nodes, variant).after ?? []] as const),
     ...Object.entries(helpers).map(([id, setting]) => [id, setting.after ?? []] as const),

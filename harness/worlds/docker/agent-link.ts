@@ -19,6 +19,7 @@ import {
   heartbeatTimeoutMs,
 } from './agent/protocol.ts';
 import { agentFiles } from './bundle.ts';
+import { attachInput } from './engine/attach.ts';
 import {
   type Engine,
   engineSocket,
@@ -72,7 +73,7 @@ export async function startAgent({ engine, run, image, disks }: AgentOptions): P
   let stream: Duplex | undefined;
   try {
     await container.putArchive(tarball(await agentFiles()), { path: '/' });
-    stream = await attach(container);
+    stream = await attachInput(container, { readsOutput: true });
     const link = linkTo(container, stream);
     await container.start();
     return link;
@@ -81,22 +82,6 @@ export async function startAgent({ engine, run, image, disks }: AgentOptions): P
     await ignoreIfGone(container.remove({ force: true, v: true }));
     throw error;
   }
-}
-
-/** `container.attach` also sends its options as a body, which Podman and some socket proxies pass on to the agent's stdin. */
-function attach({ id, modem }: Docker.Container): Promise<Duplex> {
-  const request = {
-    method: 'POST',
-    path: `/containers/${id}/attach?`,
-    options: { stream: true, stdin: true, stdout: true, stderr: true },
-    file: Buffer.alloc(0),
-    hijack: true,
-    isStream: true,
-    statusCodes: {},
-  };
-  return new Promise((resolve, reject) =>
-    modem.dial(request, (error: unknown, stream: unknown) => (error ? reject(error) : resolve(stream as Duplex))),
-  );
 }
 
 function linkTo(container: Docker.Container, stream: Duplex): AgentLink {

@@ -17,6 +17,7 @@ import { createSparedFiles } from './agent/files/spared.ts';
 import { openJournal } from './agent/journal.ts';
 import { createLane } from './agent/lane.ts';
 import { type Relay, startOutside } from './agent/outside.ts';
+import { createProgramRequests } from './agent/programs.ts';
 import {
   type AgentEvent,
   type AgentReply,
@@ -45,6 +46,7 @@ const onFiles = createFileRequests(call);
 const faults = createFaults({ run, call, journal: openJournal('/journal/leases.jsonl') });
 const spared = createSparedFiles(faults, call);
 const crashTraps = createCrashTraps(faults, reply);
+const onPrograms = createProgramRequests(call, reply);
 
 // Requests that change packet filters run one at a time, as do requests on processes and disks, unless their subjects differ.
 // Heartbeats, probes, packet counts and requests on calls and traps are not queued.
@@ -208,6 +210,10 @@ async function perform(request: AgentRequest): Promise<Omit<AgentReply, 'id'>> {
     case 'files-in-use':
     case 'write-files':
       return onFiles(request);
+    case 'follow-assertions':
+    case 'read-assertions':
+    case 'confine':
+      return onPrograms(request);
     case 'finish':
       shuttingDown = true;
       return { removed: await healAndRemove() };

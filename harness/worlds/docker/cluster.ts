@@ -7,19 +7,18 @@
  */
 
 import { setTimeout as pause } from 'node:timers/promises';
+import { clientProgramId } from '../../core/client-program/model.ts';
 import { activitiesOf } from '../../core/faults/activity.ts';
 import { caughtUp } from '../../core/faults/caught-up.ts';
 import type { Cluster } from '../../core/faults/cluster.ts';
 import { methodsOf } from '../../core/faults/cluster-methods.ts';
 import { type FaultTable, injectFrom } from '../../core/faults/faults.ts';
-import { createAnswerLoss } from '../../core/faults/lost-answers.ts';
 import { createAdministration } from '../../core/faults/membership.ts';
 import { countingTraffic } from '../../core/faults/traffic.ts';
 import type { Reply, System } from '../../core/model/target.ts';
 import { isSystem } from '../../core/model/target-kinds.ts';
 import type { Evidence, Json, JsonObject, Nanos, NodeId } from '../../core/model/types.ts';
 import { errorMessage } from '../../core/util/errors.ts';
-import { createRandom } from '../../core/util/random.ts';
 import { ports } from './entry/settings.ts';
 import { capabilitiesOf } from './faults/capabilities.ts';
 import { connectionFaults } from './faults/connection-faults.ts';
@@ -27,6 +26,7 @@ import { crashTraps } from './faults/crash-traps.ts';
 import { onNodesWithData } from './faults/data-faults.ts';
 import { type ClusterParts, createInjector } from './faults/injector.ts';
 import { createLimits } from './faults/limit-faults.ts';
+import { lostAnswers } from './faults/lost-answers.ts';
 import { machineFaults } from './faults/machine-faults.ts';
 import { networkFaults } from './faults/network-faults.ts';
 import { processFaults } from './faults/process-faults.ts';
@@ -92,21 +92,12 @@ export function createCluster(parts: ClusterParts): Cluster {
     post(nodeOf(id), '/request', body, timeout / 1e6);
 
   const { faults, ...ofProcesses } = processFaults(parts, injector, inspect, active, limits);
-  const lossRandom = createRandom(parts.recorder.header.seed).split('lost answers');
   const table: FaultTable = {
     ...faults,
     ...networkFaults(parts, injector, active),
     ...machineFaults(parts, injector, limits),
     ...connectionFaults(parts, injector),
-    async 'lost-answers'(fault) {
-      if (!can.has(fault.kind)) throw new Error(`cannot lose answers here: ${cannot.get(fault.kind)}`);
-      const loss = createAnswerLoss(fault, lossRandom, (delay, action) => void sleep(delay).then(action));
-      parts.clientPorts.losses.add(loss);
-      return activeFault(loss.evidence, async () => {
-        parts.clientPorts.losses.delete(loss);
-        return loss.end();
-      });
-    },
+    'lost-answers': lostAnswers(parts, injector, sleep),
     async control({ node: id, command: payload, undo }) {
       const node = nodeOf(id);
       const incarnation = node.incarnation();
@@ -132,7 +123,7 @@ export function createCluster(parts: ClusterParts): Cluster {
     nodes: ids,
     roles,
     ...(!isSystem(target) ? {} : { images: Object.fromEntries(ids.map((id) => [id, nodeOf(id).setting.image])) }),
-    helpers: parts.helpers.map(({ id }) => id),
+    helpers: parts.helpers.map(({ id }) => id).filter((id) => id !== clientProgramId),
     links,
     can,
     cannot,

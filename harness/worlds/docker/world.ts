@@ -20,6 +20,7 @@ import { createRandom } from '../../core/util/random.ts';
 import type { AgentLink } from './agent-link.ts';
 import { createCallRecording } from './calls.ts';
 import { type ClientPorts, createClientPorts } from './clients/client-ports.ts';
+import { createContainerProgram } from './clients/client-program.ts';
 import { createCluster, watchLinks } from './cluster.ts';
 import {
   connectEngine,
@@ -41,8 +42,9 @@ import { prepare } from './images/preparation.ts';
 import type { ContainerNode } from './nodes/container-node.ts';
 import { execIn } from './nodes/exec.ts';
 import { ask } from './nodes/http.ts';
-import { createLogCollector } from './nodes/log-collector.ts';
+import { createLogCollector, type LogCollector } from './nodes/log-collector.ts';
 import { ownContainer, ownFolders } from './nodes/own-container.ts';
+import { createSelfChecks } from './nodes/self-checks.ts';
 import { isIsolated, type Started, startUp } from './nodes/start-up.ts';
 import { createPhases, type Phases } from './phases.ts';
 import { createRedirect } from './redirect/redirect.ts';
@@ -81,7 +83,7 @@ const stuckRemoval = {
 };
 
 export async function createDockerWorld(options: WorldOptions & DockerOptions): Promise<DockerWorld> {
-  const { target, variant, roles, recorder, progress, entry, keep = false, powerCuttable: disks = false } = options;
+  const { target, variant, roles, recorder, progress, entry, powerCuttable: disks = false } = options;
   const engine = options.engine ?? connectEngine();
   const phases = createPhases();
   const { apiVersion } = await requireEngine(engine);
@@ -94,6 +96,10 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
   const logOf = options.logs === undefined ? undefined : (node: NodeId): string => `${options.logs}.${node}.log`;
   const malfunctions = createMalfunctions(recorder, clock);
   const logs = createLogCollector(options, prepared, clock, logOf, malfunctions);
+  const selfChecks = createSelfChecks(options, clock, logs.mask);
+  const program = createContainerProgram(options, prepared, clock, logs.mask);
+  const ofProgram = defined({ clientProgram: program?.channel });
+  const listener = selfChecks?.extend(logs.listener) ?? logs.listener;
   const calls =
     target.system?.recordCalls === true && !options.tracesStore
       ? createCallRecording({ run, recorder, clock, progress, mask: logs.mask })
@@ -108,48 +114,35 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
   const outside = target.system?.stubs && createOutside({ ...options, ...parts });
 
   const clientPorts = createClientPorts(run, needsRelays(options));
-  const shared = { run, engine, labels, outside, http, clientPorts, disks };
+  const shared = { run, engine, labels, outside, http, clientPorts, disks, ...ofProgram };
   let agent: AgentLink | undefined;
   let containers: readonly ContainerNode[] = [];
   const close = async (): Promise<void> => {
     if (clock.isOver()) return;
     clock.end();
     http.destroy();
-    const stop = createPhases();
-    const warning = setTimeout(() => progress?.(stuckRemoval.text), stuckRemoval.afterMs).unref();
-    try {
-      await clientPorts.releaseClients();
-      await logs.saveTrace(containers);
-      stop.end('trace');
-      if (keep) {
-        for (const node of containers) node.detach();
-        await agent?.release();
-      } else await agent?.finish();
-    } finally {
-      clientPorts.close();
-      if (!keep) await removeAll(engine, run);
-      clearTimeout(warning);
-      logs.close();
-    }
-    stop.end('removal');
-    options.onTimed?.('stopped', stop);
+    program?.close();
+    await tearDown({ ...options, ...shared, logs }, agent, containers);
   };
 
   try {
     const started = await startUp({
       ...options,
       ...shared,
+      ...(program && { target: withPlainStatus(target, ofProgram) }),
       apiVersion,
       prepared,
       phases,
       entry,
       progress,
       logOf,
-      listener: logs.listener,
+      listener: program?.extend(listener) ?? listener,
       isOver: clock.isOver,
       onNetwork: calls?.start,
+      onRunning: program?.connect,
       onAgent(link) {
         agent = link;
+        selfChecks?.useAgent(link);
       },
     });
     const { nodes } = started;
@@ -171,7 +164,7 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     // Steps aim their faults at moments, so they cannot wait for probes.
     const laterProbes: Promise<Evidence>[] | undefined = options.laterNemeses && [];
     const cluster = createCluster({
-      target: withPlainStatus(target, {}),
+      target: withPlainStatus(target, ofProgram),
       variant,
       roles,
       recorder,
@@ -198,20 +191,56 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
       at: clock.at,
       connection,
       async run(finished) {
-        const failure = (): HarnessError | undefined => started.agent.failure() ?? outside?.failure() ?? logs.failure();
-        await clock.until(() => finished() || failure() !== undefined);
+        const failure = (): HarnessError | undefined =>
+          started.agent.failure() ?? outside?.failure() ?? program?.failure() ?? logs.failure();
+        const until = (isDone: () => boolean): Promise<void> => clock.until(() => isDone() || failure() !== undefined);
+        await until(finished);
+        if (program !== undefined) await until(program.channel.awaitLate());
         const error = failure() ?? outside?.distrust();
         if (error !== undefined) throw error;
         if (clock.isOver()) return;
         outside?.stubs.finish();
-        await Promise.all([logs.flushNotes(nodes, http), calls?.finish(), spared.record(), ...(laterProbes ?? [])]);
+        const records = [logs.flushNotes(nodes, http), calls?.finish(), spared.record(), selfChecks?.flush()];
+        await Promise.all([...records, ...(laterProbes ?? [])]);
       },
       close,
     };
   } catch (error) {
     await close().catch(() => {});
-    throw outside?.failure() ?? outside?.distrust() ?? startupError(target.name, error);
+    throw program?.failure() ?? outside?.failure() ?? outside?.distrust() ?? startupError(target.name, error);
   }
+}
+
+interface TearDown extends Pick<DockerOptions, 'keep' | 'progress' | 'onTimed'> {
+  readonly engine: Engine;
+  readonly run: string;
+  readonly clientPorts: ClientPorts;
+  readonly logs: LogCollector;
+}
+
+async function tearDown(
+  { engine, run, clientPorts, logs, keep = false, progress, onTimed }: TearDown,
+  agent: AgentLink | undefined,
+  containers: readonly ContainerNode[],
+): Promise<void> {
+  const stop = createPhases();
+  const warning = setTimeout(() => progress?.(stuckRemoval.text), stuckRemoval.afterMs).unref();
+  try {
+    await clientPorts.releaseClients();
+    await logs.saveTrace(containers);
+    stop.end('trace');
+    if (keep) {
+      for (const node of containers) node.detach();
+      await agent?.release();
+    } else await agent?.finish();
+  } finally {
+    clientPorts.close();
+    if (!keep) await removeAll(engine, run);
+    clearTimeout(warning);
+    logs.close();
+  }
+  stop.end('removal');
+  onTimed?.('stopped', stop);
 }
 
 function containerParts({
@@ -261,7 +290,9 @@ function connectionsTo(
     labels,
     outside,
     clientPorts,
-  }: Pick<Stack, 'engine' | 'labels' | 'outside'> & { readonly run: string; readonly clientPorts: ClientPorts },
+    clientProgram,
+  }: Pick<Stack, 'engine' | 'labels' | 'outside'> &
+    Pick<ClusterParts, 'clientPorts' | 'clientProgram'> & { readonly run: string },
 ): World['connection'] {
   const random = createRandom(seed);
   const ids = Object.keys(roles);
@@ -276,6 +307,7 @@ function connectionsTo(
   const stack: RunningStack = {
     containers: new Map([...reachable].map(([id, { setting }]) => [id, setting])),
     learnSecret: (value) => secrets?.learn(value),
+    ...defined({ clientProgram }),
     isIsolated: isIsolated(target),
     ...(isSystem(target) && { asClient: clientPorts.asClient }),
     addressForProgram: clientPorts.addressForProgram,

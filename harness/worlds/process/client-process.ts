@@ -4,13 +4,11 @@
  * Any other output, or an early exit, is a bug in the program. It says nothing about the target, so it aborts the run.
  */
 
-import { parseExactly, withPlainDigits } from '../../core/history/exact-json.ts';
+import { parseResponse, responseHint } from '../../core/client-program/response.ts';
 import { truncate } from '../../core/measure/format.ts';
-import { errorKinds } from '../../core/measure/outcomes.ts';
-import type { Completion, Json, JsonObject } from '../../core/model/types.ts';
+import type { Completion, JsonObject } from '../../core/model/types.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import { lastOutput } from './last-output.ts';
-import { isObject } from './message.ts';
 import { startProgram } from './program.ts';
 import { markVariable, type Watchdog } from './watchdog.ts';
 
@@ -66,10 +64,13 @@ export function startClientProcess({ command, folder, log, mark, watchdog }: Cli
     new HarnessError({
       code: 'broken',
       message: `${name} printed a line that ${problem}: \`${truncate(text, 200)}\`.`,
-      hint: 'Print `{"id": …, "type": "ok", "output": …}` once for each operation. Write logs to standard error.',
+      hint: responseHint,
     });
   const receive = (text: string): void => {
-    const { id, completion } = parseResponse(text, (problem) => invalidLine(text, problem));
+    const response = parseResponse(text);
+    if (response.kind === 'invalid') throw invalidLine(text, response.problem);
+    if (response.kind === 'events') throw invalidLine(text, 'has events, which only a watch can have');
+    const { id, completion } = response;
     if (!open.has(id)) throw invalidLine(text, `has the \`id\` ${id}, which matches no open operation`);
     const pending = open.get(id);
     open.delete(id);
@@ -136,31 +137,4 @@ export function startClientProcess({ command, folder, log, mark, watchdog }: Cli
     },
     ended: program.ended,
   };
-}
-
-const fields = ['id', 'type', 'output', 'error', 'kind'];
-
-/** Rejects unknown fields, because a misspelled `output` would look like a read of an empty register. */
-function parseResponse(
-  text: string,
-  invalid: (problem: string) => HarnessError,
-): { readonly id: number; readonly completion: Completion } {
-  let value: unknown;
-  try {
-    value = parseExactly(text);
-  } catch {
-    throw invalid('is not JSON');
-  }
-  if (!isObject(value)) throw invalid('is not an object');
-  const { id, type, output = null, error, kind } = value as { readonly [Field in string]?: Json };
-  const unknown = Object.keys(value).find((field) => !fields.includes(field));
-  if (unknown !== undefined) throw invalid(`has the unknown field \`${unknown}\``);
-  if (typeof id !== 'number') throw invalid('has no numeric `id`');
-  if (type === 'ok') return { id, completion: { type, output: withPlainDigits(output) } };
-  if (type !== 'fail' && type !== 'info') throw invalid('has a `type` other than ok, fail or info');
-  if (typeof error !== 'string') throw invalid(`has the type \`${type}\` but no \`error\` string`);
-  if (kind === undefined) return { id, completion: { type, error } };
-  const known = errorKinds.find((candidate) => candidate === kind);
-  if (known === undefined) throw invalid(`has a \`kind\` other than ${errorKinds.join(', ')}`);
-  return { id, completion: { type, error, kind: known } };
 }

@@ -4,7 +4,7 @@ import { seconds } from '#harness/core/model/define';
 import type { History } from '#harness/core/model/types';
 import type { Contract } from '#harness/service/contracts/contract';
 import { mistake } from '#harness/service/mistakes';
-import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
+import { contractOf, type WithOptionalClient, type WithProgram } from '../parts/contract.ts';
 import type { Candidate, ContractDefinition, Given } from '../parts/definition.ts';
 import { requestsTo, stubsOf } from '../parts/dependency.ts';
 import { namesIn } from '../parts/keys.ts';
@@ -41,7 +41,8 @@ import {
  *   client: { submit: ({ key, post }) => post('/events', { id: key }) },
  * });
  */
-export const batch = (options: WithOptionalClient<BatchOptions>): Contract => contractOf(definition, options);
+export const batch = (options: WithProgram<WithOptionalClient<BatchOptions>>): Contract =>
+  contractOf(definition, options);
 
 const keysOrFalse = z
   .unknown()

@@ -2,7 +2,7 @@
 
 import type { Contract } from '#harness/service/contracts/contract';
 import { mistake } from '#harness/service/mistakes';
-import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
+import { contractOf, type WithOptionalClient, type WithProgram } from '../parts/contract.ts';
 import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { recover } from '../parts/guarded/recovery.ts';
@@ -35,7 +35,8 @@ import { scenarios } from './scenarios/scripts.ts';
  *   },
  * });
  */
-export const bulkhead = (options: WithOptionalClient<BulkheadOptions>): Contract => contractOf(definition, options);
+export const bulkhead = (options: WithProgram<WithOptionalClient<BulkheadOptions>>): Contract =>
+  contractOf(definition, options);
 
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'bulkhead',

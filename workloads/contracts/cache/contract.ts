@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { seconds } from '#harness/core/model/define';
 import type { Contract } from '#harness/service/contracts/contract';
 import { mistake } from '#harness/service/mistakes';
-import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
+import { contractOf, type WithOptionalClient, type WithProgram } from '../parts/contract.ts';
 import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { never } from '../parts/intervals.ts';
@@ -41,7 +41,8 @@ import { concurrentMisses, keyRewritten, keysChurn, scan, valueAges } from './sc
  *   client: { read: ({ key, get }) => get(`/items/${key}`) },
  * });
  */
-export const cache = (options: WithOptionalClient<CacheOptions>): Contract => contractOf(definition, options);
+export const cache = (options: WithProgram<WithOptionalClient<CacheOptions>>): Contract =>
+  contractOf(definition, options);
 
 const newestValue = z
   .unknown()

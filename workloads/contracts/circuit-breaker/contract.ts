@@ -2,7 +2,7 @@
 import { seconds } from '#harness/core/model/define';
 import type { Contract } from '#harness/service/contracts/contract';
 import { mistake } from '#harness/service/mistakes';
-import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
+import { contractOf, type WithOptionalClient, type WithProgram } from '../parts/contract.ts';
 import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { recover } from '../parts/guarded/recovery.ts';
@@ -34,7 +34,7 @@ import { scenarios } from './scenarios/scripts.ts';
  *   client: { call: ({ key, post }) => post('/checkout', { order: key }) },
  * });
  */
-export const circuitBreaker = (options: WithOptionalClient<CircuitBreakerOptions>): Contract =>
+export const circuitBreaker = (options: WithProgram<WithOptionalClient<CircuitBreakerOptions>>): Contract =>
   contractOf(definition, options);
 
 export const definition: ContractDefinition<Promises> = {

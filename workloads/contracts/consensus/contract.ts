@@ -5,7 +5,7 @@ import { seconds } from '#harness/core/model/define';
 import type { Contract } from '#harness/service/contracts/contract';
 import { mistake } from '#harness/service/mistakes';
 import { declined } from '../parts/completions.ts';
-import { contractOf } from '../parts/contract.ts';
+import { contractOf, type WithProgram } from '../parts/contract.ts';
 import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { minorityNeeds } from '../parts/minority.ts';
 import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
@@ -40,7 +40,7 @@ import { splitBrain } from './scenarios/split-brain.ts';
  *   },
  * });
  */
-export const consensus = (options: ConsensusOptions): Contract => contractOf(definition, options);
+export const consensus = (options: WithProgram<ConsensusOptions>): Contract => contractOf(definition, options);
 
 const wrongData = ['stale-read', 'nonlinearizable', 'lost-write'];
 

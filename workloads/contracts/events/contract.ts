@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { seconds } from '#harness/core/model/define';
 import type { Contract } from '#harness/service/contracts/contract';
 import { mistake } from '#harness/service/mistakes';
-import { contractOf } from '../parts/contract.ts';
+import { contractOf, type WithProgram } from '../parts/contract.ts';
 import type { ContractDefinition, FunctionRule, Given, Need } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { namesIn } from '../parts/keys.ts';
@@ -40,7 +40,7 @@ import { store } from './store.ts';
  *   client: { publish: ({ key, input, post }) => post('/orders', { customer: key, id: input }) },
  * });
  */
-export const events = (options: EventsOptions): Contract => contractOf(definition, options);
+export const events = (options: WithProgram<EventsOptions>): Contract => contractOf(definition, options);
 
 /**
  * A queue that starts empty. This is another name for `events`, and has the same options and patterns.
@@ -56,7 +56,7 @@ export const events = (options: EventsOptions): Contract => contractOf(definitio
  *   },
  * });
  */
-export const queue = (options: EventsOptions): Contract => contractOf(definition, options, 'queue');
+export const queue = (options: WithProgram<EventsOptions>): Contract => contractOf(definition, options, 'queue');
 
 const listOfIds: FunctionRule = {
   isRead: true,

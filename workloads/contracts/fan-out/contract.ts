@@ -4,7 +4,7 @@ import { seconds } from '#harness/core/model/define';
 import type { History } from '#harness/core/model/types';
 import type { Contract } from '#harness/service/contracts/contract';
 import { mistake } from '#harness/service/mistakes';
-import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
+import { contractOf, type WithOptionalClient, type WithProgram } from '../parts/contract.ts';
 import type { Candidate, ContractDefinition, Given } from '../parts/definition.ts';
 import { isOk } from '../parts/history.ts';
 import { cards } from './cards.ts';
@@ -29,7 +29,8 @@ import { scenarios } from './scenarios/scripts.ts';
  *   client: { query: async ({ key, get }) => ({ result: await get(`/search?q=${key}`), complete: true }) },
  * });
  */
-export const fanOut = (options: WithOptionalClient<FanOutOptions>): Contract => contractOf(definition, options);
+export const fanOut = (options: WithProgram<WithOptionalClient<FanOutOptions>>): Contract =>
+  contractOf(definition, options);
 
 const answer = z
   .object({ result: z.json().optional(), complete: z.boolean() })

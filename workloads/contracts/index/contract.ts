@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { seconds } from '#harness/core/model/define';
 import type { Contract } from '#harness/service/contracts/contract';
 import { mistake } from '#harness/service/mistakes';
-import { contractOf } from '../parts/contract.ts';
+import { contractOf, type WithProgram } from '../parts/contract.ts';
 import { type ContractDefinition, type Given, needsOperation } from '../parts/definition.ts';
 import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
 import { generatedPattern } from '../parts/search.ts';
@@ -39,7 +39,7 @@ import { storedText, textOf, textsOf } from './texts.ts';
  *   },
  * });
  */
-export const index = (options: IndexOptions): Contract => contractOf(definition, options);
+export const index = (options: WithProgram<IndexOptions>): Contract => contractOf(definition, options);
 
 /**
  * A key-value store that starts empty. This is another name for `index`, and has the same options and patterns.
@@ -54,7 +54,7 @@ export const index = (options: IndexOptions): Contract => contractOf(definition,
  *   hooks: { compact: ({ post }) => post('/compact') },
  * });
  */
-export const keyValue = (options: IndexOptions): Contract => contractOf(definition, options, 'keyValue');
+export const keyValue = (options: WithProgram<IndexOptions>): Contract => contractOf(definition, options, 'keyValue');
 
 const keys = z
   .array(z.string())

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { seconds } from '#harness/core/model/define';
 import type { Contract } from '#harness/service/contracts/contract';
 import { mistake } from '#harness/service/mistakes';
-import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
+import { contractOf, type WithOptionalClient, type WithProgram } from '../parts/contract.ts';
 import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { transitMargin } from '../parts/limits.ts';
 import { failoverNeeds } from '../parts/replicas/failover.ts';
@@ -40,7 +40,7 @@ import { deadlock, starvation } from './scenarios/waiting.ts';
  *   },
  * });
  */
-export const lock = (options: WithOptionalClient<LockOptions>): Contract =>
+export const lock = (options: WithProgram<WithOptionalClient<LockOptions>>): Contract =>
   contractOf(options?.failsOver ? definition : withoutFailover, options);
 
 export const definition: ContractDefinition<Promises> = {

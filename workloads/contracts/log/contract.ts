@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { seconds } from '#harness/core/model/define';
 import type { Contract } from '#harness/service/contracts/contract';
-import { contractOf } from '../parts/contract.ts';
+import { contractOf, type WithProgram } from '../parts/contract.ts';
 import { type ContractDefinition, type Given, type Need, needsPromise, severalNodes } from '../parts/definition.ts';
 import { minorityNeeds } from '../parts/minority.ts';
 import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
@@ -36,7 +36,7 @@ import { store } from './store.ts';
  *   },
  * });
  */
-export const log = (options: LogOptions): Contract => contractOf(definition, options);
+export const log = (options: WithProgram<LogOptions>): Contract => contractOf(definition, options);
 
 /** Damage may turn a value into anything, which is for the checker to report. */
 const page = z.array(z.object({ offset: z.int(), value: z.json() }));

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { seconds } from '#harness/core/model/define';
 import type { Contract } from '#harness/service/contracts/contract';
 import { mistake } from '#harness/service/mistakes';
-import { contractOf } from '../parts/contract.ts';
+import { contractOf, type WithProgram } from '../parts/contract.ts';
 import {
   type ContractDefinition,
   type Given,
@@ -49,7 +49,7 @@ import { transfers } from './scenarios/transfers.ts';
  *   hooks: { move: ({ key, input, exec }) => exec('router', ['shardctl', 'move', key, input.to]) },
  * });
  */
-export const partitioning = (options: PartitioningOptions): Contract => contractOf(definition, options);
+export const partitioning = (options: WithProgram<PartitioningOptions>): Contract => contractOf(definition, options);
 
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'partitioning',

@@ -8,6 +8,7 @@ import type { Completion, Invocation, Json, Nanos, NodeId } from '#harness/core/
 import { abstained, type Checker, unknown } from '#harness/core/model/verdict';
 import type { DurationText } from '#harness/core/util/duration';
 import { HarnessError, Refusal } from '#harness/core/util/errors';
+import { runningProgram } from '#harness/service/client-program/definition';
 import { contextOf, type ServiceContext } from '#harness/service/context';
 import { overHttp, type SessionOptions } from '#harness/service/http-session';
 import { placeOf, store, toJson } from '#harness/service/json';
@@ -15,6 +16,7 @@ import { preview } from '#harness/service/mistakes';
 import { describeThrown, isProgrammingError } from '#harness/service/thrown';
 import { declined, withoutAnswerNotes } from './completions.ts';
 import type { Call, FunctionRule, Plan } from './definition.ts';
+import { askProgram, type ProgramFunction } from './sessions/program.ts';
 import type { InSession } from './sessions/sessions.ts';
 import { performStream } from './stream.ts';
 
@@ -49,8 +51,7 @@ export interface WithHooks<Hooks> {
 export type MaintenanceHooks = Readonly<Record<string, (call: ContractCall) => Promise<unknown>>>;
 
 /** An operation or a hook, as the user wrote it. */
-export interface UserFunction extends FunctionRule {
-  readonly isHook: boolean;
+export interface UserFunction extends ProgramFunction {
   perform(call: ContractCall<Json>): unknown;
 }
 
@@ -62,7 +63,7 @@ const longTimeoutFactor = 10;
 
 /** Returns a function that creates the client of a scenario. */
 export function clientsOf(
-  functions: ReadonlyMap<string, UserFunction>,
+  functions: ReadonlyMap<string, UserFunction | ProgramFunction>,
   inSession: InSession | undefined,
   settings: Settings,
   hookTimeout: Nanos,
@@ -77,6 +78,13 @@ export function clientsOf(
       const extraMs = connection.skipsIdleTime ? simulatedWait / 1e6 : 0;
       const usualMs = settings.timeoutMs * (invocation.isPatient ? longTimeoutFactor : 1);
       const timeoutMs = user.isHook ? Math.ceil(hookTimeout / 1e6) : usualMs + extraMs;
+      if (!('perform' in user)) {
+        const refuse: Refuse = (problem) =>
+          runningProgram(connection).refuse(`has a wrong result: ${problem}`, 'Fix its `output`.');
+        return askProgram(connection, user, invocation, timeoutMs * 1e6, (result) =>
+          shaped(invocation.action, user, result, refuse),
+        );
+      }
       const limit = user.isHook ? hookTimeout : requestsPerCall * timeoutMs * 1e6;
       const performWith = (opened: unknown, onEnd?: () => void): Promise<Completion> => {
         if (user.isStream) return watch(connection, user, invocation, { ...settings, timeoutMs }, shaped, opened);
@@ -161,7 +169,8 @@ const watch: typeof perform = (connection, user, invocation, settings, shaped, o
   );
 };
 
-type ShapeCheck = (action: string, user: UserFunction, result: unknown) => Completion;
+type Refuse = (problem: string) => Refusal;
+type ShapeCheck = (action: string, user: ProgramFunction, result: unknown, refuse?: Refuse) => Completion;
 
 /**
  * A wrong shape is the user's mistake, until the function has returned real data in the right shape. After that it may be the
@@ -169,7 +178,7 @@ type ShapeCheck = (action: string, user: UserFunction, result: unknown) => Compl
  */
 function createShapeCheck(): ShapeCheck {
   const proven = new Set<string>();
-  return (action, user, result) => {
+  return (action, user, result, refuse) => {
     const { returns, isHook } = user;
     const { json, nan } = store(result);
     const parsed = result instanceof Error || nan !== undefined ? undefined : returns?.safeParse(json);
@@ -185,6 +194,7 @@ function createShapeCheck(): ShapeCheck {
         ? `\`${action}\` threw ${describeThrown(result)}`
         : `\`${action}\` ${did} ${preview(result)}${place && `, which is wrong${place}`}, but must ${must} ${returns?.description}`;
     if (proven.has(action)) return { ...undecided(user, problem), output: json, notes: { unusable: true } };
+    if (refuse !== undefined) throw refuse(problem);
     const hint = 'Fix that function. In a `client`, `get` returns the parsed body, or null for a 404.';
     throw new Refusal(`The ${isHook ? 'hook' : 'operation'} ${problem}.`, hint);
   };

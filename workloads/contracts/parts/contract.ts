@@ -5,6 +5,7 @@ import { nothing } from '#harness/core/generators/generators';
 import { milliseconds, seconds } from '#harness/core/model/define';
 import type { ClientFactory, FailurePattern, Workload } from '#harness/core/model/target';
 import { defined } from '#harness/core/util/defined';
+import { type ContainedProgram, definitionOf } from '#harness/service/client-program/definition';
 import type { Contract, ContractTests } from '#harness/service/contracts/contract';
 import type { HttpClient } from '#harness/service/http-client';
 import { type HttpOptions, sessionOptions } from '#harness/service/http-session';
@@ -17,11 +18,17 @@ import type { ContractDefinition, FunctionRule, Given, PatternDefinition, Plan }
 import { functionNameOf } from './definition.ts';
 import { moduleNeedsOf, optionsOfModule } from './modules/functions.ts';
 import { duration, hashesOf, readPromises } from './promises.ts';
+import { functionsOfProgram, type ProgramFunction } from './sessions/program.ts';
 import { type InSession, sessionFunctions, sessionsOf } from './sessions/sessions.ts';
 
 /** The options of a contract that a `module` can implement. Such a service has no `client`. */
 export type WithOptionalClient<Options extends { readonly client: object }> = Omit<Options, 'client'> &
   Partial<Pick<Options, 'client'>>;
+
+/** The options of a contract, whose `client` may also be a program. */
+export type WithProgram<Options extends { readonly client?: object }> =
+  | Options
+  | (Omit<Options, 'client'> & { readonly client: Pick<ContainedProgram, 'definition'> });
 
 type Functions = { readonly client?: object } & WithHooks<object>;
 
@@ -47,7 +54,7 @@ export function contractOf<Promises extends Readonly<Record<string, unknown>>>(
   return {
     mechanism,
     promises,
-    ...defined({ module: moduleNeedsOf(definition, promises) }),
+    ...defined({ module: moduleNeedsOf(definition, promises), clientProgram: definitionOf(options.client) }),
     testsFor(service) {
       const { moduleExports } = service;
       if (moduleExports !== undefined && (options.client ?? options.hooks) !== undefined) {
@@ -76,15 +83,22 @@ function clientOf<Promises>(
   { operations, hooks }: ContractDefinition<Promises>,
   options: Functions,
 ): {
-  readonly functions: ReadonlyMap<string, UserFunction>;
+  readonly functions: ReadonlyMap<string, UserFunction | ProgramFunction>;
   readonly inSession: InSession | undefined;
   readonly httpOptions: HttpOptions;
 } {
+  const ownHooks = functionsOf(owner, 'hooks', options.hooks ?? {}, hooks ?? {});
+  const program = definitionOf(options.client);
+  if (program !== undefined) {
+    const ofProgram = functionsOfProgram(owner, { operations, ...defined({ hooks }) }, program);
+    const [both] = ownHooks.find(([name]) => ofProgram.has(name)) ?? [];
+    if (both !== undefined)
+      throw mistake(`${owner} and its \`clientProgram\` both have the hook \`${both}\`.`, 'Remove one of them.');
+    const httpOptions = defined({ timeoutMs: program.timeoutMs });
+    return { functions: new Map([...ofProgram, ...ownHooks]), inSession: undefined, httpOptions };
+  }
   const client = (options.client as Partial<HttpClient> | undefined)?.given ?? { actions: options.client, options: {} };
-  const functions = new Map([
-    ...functionsOf(owner, 'client', client.actions ?? {}, operations),
-    ...functionsOf(owner, 'hooks', options.hooks ?? {}, hooks ?? {}),
-  ]);
+  const functions = new Map([...functionsOf(owner, 'client', client.actions ?? {}, operations), ...ownHooks]);
   return { functions, inSession: sessionsOf(owner, client.actions ?? {}), httpOptions: client.options };
 }
 
@@ -97,8 +111,8 @@ function functionsOf(
   const names = Object.keys(rules);
   if (typeof given === 'function' && 'programOptions' in given) {
     throw mistake(
-      `${owner} takes no \`clientProgram\`.`,
-      'Give the program a workload in place of the contract, as in `clients: { register: clientProgram(…) }`, and add `survives` to the service for the same search. Or use a Node.js driver, with `open` and `close` in `client`.',
+      `${owner} takes no \`clientProgram\` that runs on the host.`,
+      "Give it a container, as in `clientProgram(['/client'], { container: { image: 'my-client' } })`.",
     );
   }
   if (typeof given === 'function') {

@@ -2,7 +2,7 @@
 import { seconds } from '#harness/core/model/define';
 import type { Contract } from '#harness/service/contracts/contract';
 import { mistake } from '#harness/service/mistakes';
-import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
+import { contractOf, type WithOptionalClient, type WithProgram } from '../parts/contract.ts';
 import type { ContractDefinition, Given } from '../parts/definition.ts';
 import { nameOf, stubsOf } from '../parts/dependency.ts';
 import { requireLongerTimeout } from '../parts/forwarding.ts';
@@ -32,7 +32,8 @@ import { routingRules } from './scenarios/routing-rules.ts';
  *   client: { call: ({ key, get }) => get(`/items/${key}`) },
  * });
  */
-export const proxy = (options: WithOptionalClient<ProxyOptions>): Contract => contractOf(definition, options);
+export const proxy = (options: WithProgram<WithOptionalClient<ProxyOptions>>): Contract =>
+  contractOf(definition, options);
 
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'proxy',

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { seconds } from '#harness/core/model/define';
 import type { Contract } from '#harness/service/contracts/contract';
 import { mistake } from '#harness/service/mistakes';
-import { contractOf } from '../parts/contract.ts';
+import { contractOf, type WithProgram } from '../parts/contract.ts';
 import { type ContractDefinition, type Given, needsOperation } from '../parts/definition.ts';
 import { minorityNeeds } from '../parts/minority.ts';
 import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
@@ -39,7 +39,7 @@ import { divergence, insufficientReplicas, lostUpdate, sloppyQuorum } from './sc
  *   },
  * });
  */
-export const quorum = (options: QuorumOptions): Contract => contractOf(definition, options);
+export const quorum = (options: WithProgram<QuorumOptions>): Contract => contractOf(definition, options);
 
 const members = z
   .array(z.number())

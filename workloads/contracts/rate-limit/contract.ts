@@ -4,7 +4,7 @@ import { seconds } from '#harness/core/model/define';
 import type { History } from '#harness/core/model/types';
 import type { Contract } from '#harness/service/contracts/contract';
 import { mistake } from '#harness/service/mistakes';
-import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
+import { contractOf, type WithOptionalClient, type WithProgram } from '../parts/contract.ts';
 import type { Candidate, ContractDefinition, Given } from '../parts/definition.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
@@ -32,7 +32,8 @@ import { overAdmission } from './scenarios/over-admission.ts';
  *   client: { request: ({ key, get }) => get('/search', { 'x-user': key }) },
  * });
  */
-export const rateLimit = (options: WithOptionalClient<RateLimitOptions>): Contract => contractOf(definition, options);
+export const rateLimit = (options: WithProgram<WithOptionalClient<RateLimitOptions>>): Contract =>
+  contractOf(definition, options);
 
 /** A bucket holds fractions, and a counter may have passed its limit. */
 const wholeTokens = z

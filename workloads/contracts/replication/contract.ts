@@ -3,7 +3,7 @@
 import { seconds } from '#harness/core/model/define';
 import type { Contract } from '#harness/service/contracts/contract';
 import { mistake } from '#harness/service/mistakes';
-import { contractOf } from '../parts/contract.ts';
+import { contractOf, type WithProgram } from '../parts/contract.ts';
 import { type ContractDefinition, type Given, needsOperation } from '../parts/definition.ts';
 import { flag } from '../parts/promises.ts';
 import { rowOperations } from '../parts/rows/rows.ts';
@@ -45,7 +45,7 @@ import { needsCopies, replicaCutOff, replicaRestarts } from './scenarios/replica
  *   },
  * });
  */
-export const replication = (options: ReplicationOptions): Contract => contractOf(definition, options);
+export const replication = (options: WithProgram<ReplicationOptions>): Contract => contractOf(definition, options);
 
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'replication',

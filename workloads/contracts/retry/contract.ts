@@ -1,7 +1,7 @@
 /** The contract of mechanism M8. */
 import { seconds } from '#harness/core/model/define';
 import type { Contract } from '#harness/service/contracts/contract';
-import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
+import { contractOf, type WithOptionalClient, type WithProgram } from '../parts/contract.ts';
 import { type ContractDefinition, needsPromise } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { recover } from '../parts/guarded/recovery.ts';
@@ -29,7 +29,8 @@ import { scenarios } from './scenarios/scripts.ts';
  *   client: { call: ({ key, post }) => post('/checkout', { order: key }) },
  * });
  */
-export const retry = (options: WithOptionalClient<RetryOptions>): Contract => contractOf(definition, options);
+export const retry = (options: WithProgram<WithOptionalClient<RetryOptions>>): Contract =>
+  contractOf(definition, options);
 
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'retry',

@@ -5,7 +5,7 @@ import { seconds } from '#harness/core/model/define';
 import type { History } from '#harness/core/model/types';
 import type { Contract } from '#harness/service/contracts/contract';
 import { mistake } from '#harness/service/mistakes';
-import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
+import { contractOf, type WithOptionalClient, type WithProgram } from '../parts/contract.ts';
 import type { Candidate, ContractDefinition, Given } from '../parts/definition.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
@@ -32,7 +32,8 @@ import { biasedSample } from './scenarios/scripts.ts';
  *   },
  * });
  */
-export const sampling = (options: WithOptionalClient<SamplingOptions>): Contract => contractOf(definition, options);
+export const sampling = (options: WithProgram<WithOptionalClient<SamplingOptions>>): Contract =>
+  contractOf(definition, options);
 
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'sampling',

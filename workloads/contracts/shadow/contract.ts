@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { seconds } from '#harness/core/model/define';
 import type { Contract } from '#harness/service/contracts/contract';
 import { mistake } from '#harness/service/mistakes';
-import { contractOf, type WithOptionalClient } from '../parts/contract.ts';
+import { contractOf, type WithOptionalClient, type WithProgram } from '../parts/contract.ts';
 import type { ContractDefinition } from '../parts/definition.ts';
 import { stubsOf } from '../parts/dependency.ts';
 import { requireLongerTimeout } from '../parts/forwarding.ts';
@@ -32,7 +32,8 @@ import { scenarios } from './scenarios/scripts.ts';
  *   client: { call: ({ key, post }) => post('/orders', { key }) },
  * });
  */
-export const shadow = (options: WithOptionalClient<ShadowOptions>): Contract => contractOf(definition, options);
+export const shadow = (options: WithProgram<WithOptionalClient<ShadowOptions>>): Contract =>
+  contractOf(definition, options);
 
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'shadow',

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { seconds } from '#harness/core/model/define';
 import type { Contract } from '#harness/service/contracts/contract';
 import { mistake } from '#harness/service/mistakes';
-import { contractOf } from '../parts/contract.ts';
+import { contractOf, type WithProgram } from '../parts/contract.ts';
 import { type ContractDefinition, type Given, needsHook, needsPromise } from '../parts/definition.ts';
 import { survivesKill, survivesPowerLoss } from '../parts/promises.ts';
 import { generatedPattern } from '../parts/search.ts';
@@ -36,7 +36,7 @@ import { store } from './store.ts';
  *   hooks: { snapshot: ({ post }) => post('/snapshots') },
  * });
  */
-export const snapshot = (options: SnapshotOptions): Contract => contractOf(definition, options);
+export const snapshot = (options: WithProgram<SnapshotOptions>): Contract => contractOf(definition, options);
 
 /** Damage may turn a balance into anything, which is for the checker to report. */
 const balances = z.record(z.string(), z.union([z.number(), z.string(), z.null()]));

@@ -4,7 +4,7 @@ import { formatDuration } from '#harness/core/measure/format';
 import { seconds } from '#harness/core/model/define';
 import type { Contract } from '#harness/service/contracts/contract';
 import { mistake } from '#harness/service/mistakes';
-import { contractOf } from '../parts/contract.ts';
+import { contractOf, type WithProgram } from '../parts/contract.ts';
 import type { ContractDefinition } from '../parts/definition.ts';
 import { survivesPowerLoss } from '../parts/promises.ts';
 import { generatedPattern } from '../parts/search.ts';
@@ -39,7 +39,7 @@ import { stateLoss } from './scenarios/scripts.ts';
  *   },
  * });
  */
-export const stream = (options: StreamOptions): Contract => contractOf(definition, options);
+export const stream = (options: WithProgram<StreamOptions>): Contract => contractOf(definition, options);
 
 const rows = z
   .array(z.object({ key: z.string().optional(), start: z.number(), sum: z.number() }))

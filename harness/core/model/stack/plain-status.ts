@@ -1,10 +1,13 @@
-/** Lets a world send the requests of an `inspect` path as it sends those of clients, which takes far less CPU time than `fetch`. */
+/**
+ * Lets a world send the requests for a node's state as it sends those of clients: to the client program, or for an `inspect` path with far
+ * less CPU time than `fetch` takes.
+ */
 import { defined } from '../../util/defined.ts';
-import type { Connection, Target } from '../target.ts';
+import type { Connection, RunningStack, Target } from '../target.ts';
 
-export type PlainConnection = Pick<Connection, 'http'>;
+export type PlainConnection = Pick<Connection, 'http'> & Pick<RunningStack, 'clientProgram'>;
 
-/** If pitchpole has made the hook from a path, `over` returns a copy that sends its requests over the given connection. */
+/** If pitchpole has made the hook from a path or for a client program, `over` returns a copy that sends its requests over the given connection. */
 export type StatusHook<Hook> = Hook & { readonly over?: (connection: PlainConnection) => Hook };
 
 export function withPlainStatus(target: Target, connection: PlainConnection): Target {

@@ -5,6 +5,7 @@ import { errorMessage } from '#harness/core/util/errors';
 import { helperExitError, mayFinish } from '../helpers.ts';
 import { exitError, interruptedError, nodeError } from './errors.ts';
 import type { StartingNode, StartUp } from './model.ts';
+import { createPathCheck } from './wrong-path.ts';
 import { createPortCheck, createPortSearch, type StartupProblem } from './wrong-port.ts';
 
 /** JVM programs can take a minute on a busy host. */
@@ -37,6 +38,7 @@ export function createReadiness(node: StartingNode, parts: Parts): Readiness {
   const limit = Math.max(readyTimeout, startPeriod + (retries ?? 3) * ((every ?? 0) + within));
   const checkPorts = createPortCheck(node, clock);
   const dropUnusedPort = createPortSearch(node, clock);
+  const checkPath = createPathCheck(parts, 'health');
   const startedAt = clock.now();
   const reported = new Set<string | undefined>();
   let readyIncarnation = 0;
@@ -75,7 +77,7 @@ export function createReadiness(node: StartingNode, parts: Parts): Readiness {
     const began = clock.now();
     let deadline = began + limit;
     while (node.alive()) {
-      const state = (await clock.within(checkTimeout, stateOf(node, ready))) ?? 'the check timed out';
+      const state = (await clock.within(checkTimeout, stateOf(node, ready, checkPath))) ?? 'the check timed out';
       if (state === true) {
         if (purpose === 'run') readyIncarnation = node.incarnation();
         return parts.onReady?.(node.id, clock.now() - startedAt);
@@ -127,7 +129,7 @@ export function createReadiness(node: StartingNode, parts: Parts): Readiness {
 type Ready = ((address: string) => Promise<boolean>) | undefined;
 
 /** Returns true, or the reason why the node is not ready. */
-async function stateOf(node: StartingNode, ready: Ready): Promise<true | string> {
+async function stateOf(node: StartingNode, ready: Ready, checkPath: (error: unknown) => void): Promise<true | string> {
   const { mainPort } = node;
   const address = node.addressOf(mainPort ?? 0);
   if (!node.running() || (address === undefined && mainPort !== undefined)) return 'it is restarting';
@@ -135,6 +137,7 @@ async function stateOf(node: StartingNode, ready: Ready): Promise<true | string>
     if (ready === undefined) return await isHealthy(node);
     return ((await ready(address ?? '')) && node.running()) || '`ready` returned false';
   } catch (error) {
+    checkPath(error);
     return `${ready === undefined ? 'its health check' : '`ready`'} failed with “${errorMessage(error)}”`;
   }
 }

@@ -7,6 +7,7 @@ import { errorMessage, Refusal } from '#harness/core/util/errors';
 import { assemblyError, exitError, interruptedError } from './errors.ts';
 import type { StartingNode, StartUp } from './model.ts';
 import { createReadiness, hasFinished, type Readiness, readyTimeout, waitedFor } from './readiness.ts';
+import { createPathCheck } from './wrong-path.ts';
 
 const assembleTimeout = seconds(10);
 
@@ -61,6 +62,7 @@ export async function untilAssembled(parts: StartUp, nodes: readonly StartingNod
   // While a node restarts, it gets a port on which nothing listens.
   const addressOf = (id: NodeId, port: number): string =>
     nodes.find((node) => node.id === id)?.addressOf(port) ?? closedAddress;
+  const checkPath = createPathCheck(parts, 'inspect');
   let reason = '';
   for (const began = clock.now(); clock.now() - began < readyTimeout; await clock.sleep(milliseconds(100))) {
     const addresses = nodes.flatMap(({ id, isHelper, mainPort }) =>
@@ -73,6 +75,7 @@ export async function untilAssembled(parts: StartUp, nodes: readonly StartingNod
       reason = '`assemble` has not confirmed it';
     } catch (error) {
       if (error instanceof Refusal) throw error;
+      checkPath(error);
       reason = errorMessage(error);
     }
     await checkAlive(parts, nodes);

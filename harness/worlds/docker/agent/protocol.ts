@@ -236,6 +236,12 @@ export type AgentRequest =
   | { readonly do: 'spare-files'; readonly node: NodeId; readonly ignored: readonly string[] }
   /** Returns `used`: those of the watched files that have been read. */
   | { readonly do: 'used-files' }
+  /** Sends the event `assertions` for what this start of the container writes. */
+  | { readonly do: 'follow-assertions'; readonly node: NodeId; readonly container: string }
+  /** Sends those events for all that has been written so far. */
+  | { readonly do: 'read-assertions' }
+  /** Lets the container send only to these addresses. */
+  | { readonly do: 'confine'; readonly container: string; readonly addresses: readonly string[] }
   /** Heals everything, removes the run's resources and exits. */
   | { readonly do: 'finish' };
 
@@ -266,6 +272,8 @@ export interface AgentEvent {
   /** Why no more calls will be reported. */
   readonly captureEnded?: string;
   readonly relayed?: Relayed;
+  /** The next text of a container's file of assertions. */
+  readonly assertions?: { readonly node: NodeId; readonly text: string; readonly isStart: boolean };
   /** A container, by its address, has looked up a name that does not exist. */
   readonly lookedUp?: { readonly name: string; readonly from: string };
 }

@@ -68,7 +68,9 @@ export function capabilitiesOf(parts: ClusterParts) {
     can.delete('upgrade');
     cannot.set('upgrade', `${target.name} has no image of its own to upgrade`);
   }
-  if (parts.clientPorts.hasRelays) can.set('lost-answers', 'a relay on loopback drops them, and resets the connection');
+  if (parts.clientProgram !== undefined) can.set('lost-answers', 'iptables drops them, and the connections are reset');
+  else if (parts.clientPorts.hasRelays)
+    can.set('lost-answers', 'a relay on loopback drops them, and resets the connection');
   else cannot.set('lost-answers', 'this run was started without relays for its clients');
   if (target.membership === undefined) cannot.set('membership', `${target.name} has a fixed membership`);
   else can.set('membership', membershipMethod);

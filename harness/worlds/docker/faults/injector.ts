@@ -1,6 +1,7 @@
 /** Helpers shared by all container faults: node lookup, agent leases and idempotent heals. */
 
 import type { Agent } from 'node:http';
+import type { ProgramChannel } from '#harness/core/client-program/channel';
 import type { ActivitySource } from '#harness/core/faults/activity';
 import type { ActiveFault } from '#harness/core/faults/cluster';
 import { allOf } from '#harness/core/faults/evidence';
@@ -26,6 +27,7 @@ export interface ClusterParts {
   readonly helpers: readonly ContainerNode[];
   readonly agent: AgentLink;
   readonly clientPorts: ClientPorts;
+  readonly clientProgram?: ProgramChannel;
   readonly malfunctions: Malfunctions;
   readonly spared: Pick<SparedFiles, 'spare'>;
   readonly lines: ActivitySource;

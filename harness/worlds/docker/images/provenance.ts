@@ -1,5 +1,6 @@
 /** Finds the images and variables of a run before it starts, for the header of its history. */
 
+import { otherContainersOf } from '#harness/core/client-program/model';
 import { upgradePlan } from '#harness/core/faults/upgrade-plan';
 import { changedContainer } from '#harness/core/model/stack/changed-container';
 import type { ContainerChanges, SystemContainer } from '#harness/core/model/stack/container';
@@ -24,7 +25,7 @@ export function settingsOf({
   if (system === undefined) return {};
   const ids = Object.keys(roles);
   const nodes = ids.map((id) => [id, system.container(id, ids, variant)]);
-  return { ...system.helpers?.(ids, variant), ...Object.fromEntries(nodes) };
+  return { ...otherContainersOf(system, ids, variant), ...Object.fromEntries(nodes) };
 }
 
 /** The containers that a search may give the nodes. @throws HarnessError if one has a mount that is missing or unsafe */

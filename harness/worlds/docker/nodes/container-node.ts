@@ -4,6 +4,7 @@
  */
 
 import type Docker from 'dockerode';
+import { clientProgramId } from '#harness/core/client-program/model';
 import type { SystemContainer } from '#harness/core/model/stack/container';
 import type { NodeId } from '#harness/core/model/types';
 import type { Secrets } from '#harness/core/secrets/secrets';
@@ -72,6 +73,8 @@ export const lostContainerCode = -1;
 export interface NodeListener {
   /** Learns the secrets of each container before it starts. */
   readonly secrets: Secrets;
+  /** If this is set, each container is told where to write its assertions. `container` is its ID. */
+  started?(node: NodeId, container: string): void;
   /** Receives each line of stdout. */
   line(node: NodeId, text: string): void;
   /** Receives each line of stdout and stderr, with secrets removed. */
@@ -94,10 +97,15 @@ export interface ContainerNodeParts
 
 export function createContainerNode(parts: ContainerNodeParts, first: Docker.Container): ContainerNode {
   const { id, setting, address, limits, listener } = parts;
-  const output = createOutput(parts.engine, setting.tty === true, parts.redact, {
-    line: (text) => listener.line(id, text),
-    output: (text) => listener.output(id, text),
-  });
+  const output = createOutput(
+    parts.engine,
+    { isTty: setting.tty === true, logsStdout: id !== clientProgramId },
+    parts.redact,
+    {
+      line: (text) => listener.line(id, text),
+      output: (text) => listener.output(id, text),
+    },
+  );
   const restartDelay = createRestartPolicy(policyOf(setting));
   let container = first;
   let incarnation = 0;
@@ -156,6 +164,7 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
       state = 'down';
       throw error;
     });
+    listener.started?.(id, container.id);
     // The restart policy may already have begun the next start.
     if (attachment === current && state === 'starting') state = 'running';
     const published = await publishedPorts(container, [...setting.ports, ...(setting.extraPorts ?? [])]);

@@ -3,6 +3,7 @@
 import type Docker from 'dockerode';
 import type { SystemContainer } from '#harness/core/model/stack/container';
 import type { NodeId } from '#harness/core/model/types';
+import { assertionVariables } from '#harness/core/self-checks/assertions';
 import { learnContainer } from '../../common/container-secrets.ts';
 import type { ClientPorts } from '../clients/client-ports.ts';
 import { type EngineResources, limitsOf } from '../engine/resources.ts';
@@ -64,7 +65,9 @@ export async function createNode(id: NodeId, setting: SystemContainer, options: 
   const createFrom = async (image: string, current: SystemContainer) => {
     const files = filesOf(current);
     const warn = (text: string) => progress?.(`${id}: ${text}`);
-    const usual = containerOptions(current, image, {
+    const { environment } = current;
+    const added = options.listener.started && assertionVariables(environment);
+    const usual = containerOptions({ ...current, environment: { ...added, ...environment } }, image, {
       ...placement,
       binds: bindsAfter(placement.binds, setting, current),
     });

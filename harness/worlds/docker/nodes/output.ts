@@ -28,7 +28,7 @@ export interface Output {
   count(): number;
 }
 
-/** The notes of a built-in node are lines of JSON, which cannot be cut like a log line. */
+/** The notes of a built-in node and the responses of a client program are lines of JSON, which cannot be cut like a log line. */
 const maxNoteLength = 32_000_000;
 
 const follow = (input: PassThrough, { write, flush }: LineSplitter): void =>
@@ -36,7 +36,7 @@ const follow = (input: PassThrough, { write, flush }: LineSplitter): void =>
 
 export function createOutput(
   engine: Engine,
-  isTty: boolean,
+  { isTty, logsStdout }: { readonly isTty: boolean; readonly logsStdout: boolean },
   redact: (text: string) => string,
   listener: { line(stdout: string): void; output(redacted: string): void },
 ): Output {
@@ -61,7 +61,7 @@ export function createOutput(
       stream.on('error', () => {});
       last = new RecentOutput();
       follow(stdout, createLineSplitter(listener.line, maxNoteLength));
-      for (const input of [stdout, stderr]) {
+      for (const input of logsStdout ? [stdout, stderr] : [stderr]) {
         const splitter = createLineSplitter((text) => {
           if (mark !== undefined && text.trimEnd() === mark.line) {
             mark.missing--;

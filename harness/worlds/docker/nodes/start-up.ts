@@ -45,6 +45,8 @@ export interface StartUpOptions
   isOver(): boolean;
   /** Called as soon as the agent runs, so that the caller can stop it even if start-up fails. */
   onAgent(agent: AgentLink): void;
+  /** Called when all containers run, before the cluster has formed. */
+  readonly onRunning?: ((containers: readonly ContainerNode[], agent: AgentLink) => Promise<void>) | undefined;
   /** Called when the network exists. No container starts until it resolves. */
   readonly onNetwork?: ((agent: AgentLink, addresses: Readonly<Record<NodeId, string>>) => Promise<void>) | undefined;
 }
@@ -95,8 +97,11 @@ export async function startUp(options: StartUpOptions): Promise<Started> {
   const helpers = containers.filter(({ isHelper }) => isHelper).map(({ node }) => node);
   const places = nodes.map(({ id, container, address }) => [id, { container: container.id, address }] as const);
   await agent.ask({ do: 'adopt', nodes: Object.fromEntries(places) });
+  await options.onRunning?.([...nodes, ...helpers], agent);
   phases.end('fault agent');
-  const proof = tracesStore ? undefined : await untilAssembled(procedure, containers);
+  // A driver in `assemble` may follow the names that the nodes announce.
+  const assemble = () => options.clientPorts.asClient('anywhere', () => untilAssembled(procedure, containers));
+  const proof = tracesStore ? undefined : await assemble();
   if (!isSystem(target)) await untilLinked(options, nodes, http);
   phases.end('cluster');
   const mainPort = (node: NodeId): number | undefined => containers.find(({ id }) => id === node)?.mainPort;

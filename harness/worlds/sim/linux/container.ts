@@ -56,13 +56,20 @@ export class Container implements RunningProgram {
   private readonly processes = new Map<number, Process>();
   private readonly decoders = { stdout: new StringDecoder(), stderr: new StringDecoder() };
   private readonly postRun: (value: undefined) => void;
+  private readonly receive: ((text: string) => void) | undefined;
   private isRunPosted = false;
   private deadline = noDeadline;
   private cancelTimer: Cancel | undefined;
   private cancelCheckTimeout: Cancel | undefined;
 
-  constructor(parts: Pick<System, 'machine' | 'options' | 'tree' | 'cpus'>, tools: KernelTools) {
+  /** @param receive gets the standard output in place of the log. The program then has an input. */
+  constructor(
+    parts: Pick<System, 'machine' | 'options' | 'tree' | 'cpus'>,
+    tools: KernelTools,
+    receive?: (text: string) => void,
+  ) {
     const { machine, options } = parts;
+    this.receive = receive;
     const link = new Link(
       tools,
       (notice) => this.take(notice),
@@ -104,6 +111,10 @@ export class Container implements RunningProgram {
   signal(name: string): void {
     const number = Number(name) || constants.signals[name.toUpperCase().replace(/^(SIG)?/, 'SIG') as NodeJS.Signals];
     this.system.post('signal', [mainProcess, number]);
+  }
+
+  input(text: string): void {
+    if (this.machine.isAlive()) this.system.post('input', [], Buffer.from(text));
   }
 
   dispose(): void {
@@ -151,7 +162,8 @@ export class Container implements RunningProgram {
       settings: {},
       stackSize: 0,
     });
-    post('start', [id, Number(id === mainProcess)]);
+    const isMain = id === mainProcess;
+    post('start', [id, Number(isMain), Number(isMain && this.receive !== undefined)]);
   }
 
   private scheduleHealthCheck(): void {
@@ -294,7 +306,9 @@ export class Container implements RunningProgram {
   }
 
   private print(stream: 'stdout' | 'stderr', bytes: Buffer): void {
-    this.machine.print(stream, this.decoders[stream].write(bytes));
+    const text = this.decoders[stream].write(bytes);
+    if (stream === 'stdout' && this.receive !== undefined) this.receive(text);
+    else this.machine.print(stream, text);
   }
 
   /** @param status as `wait` reports it */

@@ -1,4 +1,5 @@
 /** A service's own Linux program as a `Program`. See docs/contributing/linux-programs.md. */
+import type { DeployedProgram } from '../programs/deployment.ts';
 import type { Program } from '../programs/machine.ts';
 import { Container } from './container.ts';
 import { Tree } from './files/tree.ts';
@@ -10,6 +11,7 @@ export interface LinuxProgram extends Program {
   isHealthy(): boolean;
   /** Replaces its container while it is down. */
   redeploy(options: LinuxOptions): void;
+  readonly takeConsole: NonNullable<DeployedProgram['takeConsole']>;
 }
 
 /** Runtimes size their thread pools by this number. */
@@ -22,6 +24,7 @@ export async function linuxProgram(first: LinuxOptions): Promise<LinuxProgram> {
   let tree: Tree | undefined;
   let cpus: number | undefined;
   let container: Container | undefined;
+  let receive: ((text: string) => void) | undefined;
   const wipe = (): void => {
     tree = undefined;
   };
@@ -35,12 +38,16 @@ export async function linuxProgram(first: LinuxOptions): Promise<LinuxProgram> {
       cpus ??= machine.random.pick(cpuCounts);
       tree ??= new Tree(machine, options, cpus);
       tree.attach(machine);
-      container = new Container({ machine, options, tree, cpus }, host);
+      container = new Container({ machine, options, tree, cpus }, host, receive);
       return container;
     },
     redeploy(next) {
       options = next;
       if (cpus !== undefined) tree?.remount(next, cpus);
+    },
+    takeConsole(onOutput) {
+      receive = onOutput;
+      return (text) => container?.input(text);
     },
     isHealthy: () => container?.isHealthy === true,
   };

@@ -1,5 +1,6 @@
 /** What `createProgramWorld` runs: a program in place of each container of a system. */
 
+import type { RunningClientProgram } from '#harness/core/client-program/model';
 import type { ContainerChangeName, SystemContainer } from '#harness/core/model/stack/container';
 import type { Connection } from '#harness/core/model/target';
 import type { NodeId } from '#harness/core/model/types';
@@ -37,6 +38,8 @@ export interface DeployedProgram {
   isHealthy?(address: string): boolean | Promise<boolean>;
   /** See `Redeployment.apply`. */
   redeploy?(changes: readonly ContainerChangeName[]): void;
+  /** Takes the standard output in place of the log, and returns a function that writes to the standard input. Call it before the start. */
+  takeConsole?(receive: (text: string) => void): (text: string) => void;
   /** The containers that `redeploy` can give it, whose secrets must be masked too. */
   readonly laterSettings?: readonly SecretSources[];
 }
@@ -49,6 +52,8 @@ export interface Deployment {
    * exits. It must not exit for lack of work.
    */
   readonly clients: Program;
+  /** Is told of the client program before anything starts. */
+  onClientProgram?(program: RunningClientProgram): void;
   /** Adapts every connection, including that of `Target.prepare`. */
   adaptConnection?(connection: Connection): Connection;
 }

@@ -10,6 +10,7 @@ import { runsWith } from '#harness/core/model/revision';
 import { closedAddress } from '#harness/core/model/stack/closed-address';
 import { assembledNote, type NodeId } from '#harness/core/model/types';
 import type { World, WorldOptions } from '#harness/core/model/world';
+import { SelfCheckCollector } from '#harness/core/self-checks/collector';
 import { defined } from '#harness/core/util/defined';
 import { assert, HarnessError, Refusal, SimulationGap } from '#harness/core/util/errors';
 import { checkStartOrder } from '../../common/helpers.ts';
@@ -19,10 +20,11 @@ import { createTasks, type Tasks } from '../../common/tasks.ts';
 import { startJitterDefault } from '../options.ts';
 import { recordCalls } from './cluster/calls.ts';
 import { createCaveats } from './cluster/caveats.ts';
+import { connectClientProgram } from './cluster/client-program.ts';
 import { type Clients, createClients } from './cluster/clients.ts';
 import { createCluster } from './cluster/cluster.ts';
-import { createLogs, type Logs } from './cluster/logs.ts';
-import { createService, type Service } from './cluster/service.ts';
+import { createLogs } from './cluster/logs.ts';
+import { createService, type Service, type ServiceParts } from './cluster/service.ts';
 import { serveStubs } from './cluster/stubs.ts';
 import type { Deployment } from './deployment.ts';
 import { createKernel, type KernelOptions } from './kernel.ts';
@@ -59,12 +61,20 @@ export async function createProgramWorld(
   const logs = createLogs(options, deployment, clients);
   const tasks = createTasks(options);
   const caveats = createCaveats(options, clients, logs);
-  const parts = { ...options, clients, logs, tasks, caveats };
+  const selfChecks = runsWith('selfChecks', recorder.header)
+    ? new SelfCheckCollector({
+        mask: logs.mask,
+        note: (node, name, data) => recorder.event({ at: clients.now(), node, kind: 'note', name, data }),
+      })
+    : undefined;
+  const clientProgram = connectClientProgram(options, deployment, clients, logs);
+  if (clientProgram !== undefined) deployment.onClientProgram?.(clientProgram);
+  const parts = { ...options, clients, logs, tasks, caveats, selfChecks, clientProgram };
   const services = deployed.map(([id, program]) => createService(id, program, parts));
   // Decoding calls is slow and does not change the run, so it is left to the runs that are shown or that trap calls.
   const needsCalls = options.messages && target.system?.recordCalls === true;
   const calls = needsCalls ? recordCalls(clients, recorder, logs.mask) : undefined;
-  const connect = connectionsTo(options, deployment, { services, clients, logs });
+  const connect = connectionsTo(options, deployment, services, parts);
   let stubs: StubServer | undefined;
   const connection: World['connection'] = (process, node) => ({ ...connect(process, node), ...defined({ stubs }) });
 
@@ -93,7 +103,8 @@ export async function createProgramWorld(
 
   clients.begin();
   kernel.internet.resetCounts();
-  for (const { id, host } of services) host.stalls = drawStalls(kernel.random.split(`stalls:${id}`));
+  for (const { id, host } of services)
+    if (!host.isClient) host.stalls = drawStalls(kernel.random.split(`stalls:${id}`));
   if (fork !== undefined) scheduler.at(scheduler.now + fork.at, kernel.fork, fork.salt);
   const cluster = createCluster(options, services, clients, deployment);
   for (const { id: node, host, isHelper } of services) {
@@ -112,7 +123,9 @@ export async function createProgramWorld(
     connection,
     async run(finished) {
       await loop.run(finished).catch((error: unknown) => Promise.reject(withUnsimulated(error, options)));
+      if (clientProgram !== undefined) await loop.run(clientProgram.awaitLate());
       caveats.record();
+      selfChecks?.flush();
       calls?.finish();
       stubs?.finish();
     },
@@ -172,13 +185,15 @@ async function boot(
 function connectionsTo(
   { roles, secrets, recorder }: WorldOptions,
   { adaptConnection = (connection) => connection }: Deployment,
-  { services, clients, logs }: { services: readonly Service[]; clients: Clients; logs: Logs },
+  services: readonly Service[],
+  { clients, logs, clientProgram }: ServiceParts,
 ): World['connection'] {
   const nodes = Object.keys(roles);
   const { random } = clients.host.kernel;
   const stack = {
     containers: new Map(services.map(({ id, setting }) => [id, { image: '', ...setting }])),
     learnSecret: (value: string) => secrets?.learn(value),
+    ...defined({ clientProgram }),
   };
   /** A program by its name, or all that have the name as an alias, such as the replicas of a service. */
   const servicesNamed = (name: NodeId): readonly Service[] => {

@@ -24,11 +24,11 @@ export interface Session {
 export class SessionPool {
   readonly #sessions = new Set<Session>();
   readonly #closing = new Set<Promise<void>>();
-  readonly #keepsRejected: boolean;
+  readonly #isKept: (error: Completion) => boolean;
 
-  /** @param keepsRejected see `Connection.keepsRejectedSessions` */
-  constructor(keepsRejected: boolean) {
-    this.#keepsRejected = keepsRejected;
+  /** @param isKept whether a session is still good after an error */
+  constructor(isKept: (error: Completion) => boolean) {
+    this.#isKept = isKept;
   }
 
   /** Returns the session of the operation's owner, an idle one, or a new one. */
@@ -44,8 +44,7 @@ export class SessionPool {
   }
 
   giveBack(session: Session, { key = '' }: Invocation, { holding }: FunctionRule, completion: Completion): void {
-    const isKept = isRejected(completion) && (this.#keepsRejected || isUsualRefusal(completion));
-    const isAnswered = completion.type === 'ok' || wasDeclined(completion) || isKept;
+    const isAnswered = completion.type === 'ok' || wasDeclined(completion) || this.#isKept(completion);
     session.calls--;
     session.hasFailed ||= !isAnswered;
     if (holding === 'takes' && completion.type === 'ok' && completion.output !== false) session.keys.add(key);
@@ -82,8 +81,8 @@ export class SessionPool {
 
 const isIdle = ({ calls, keys }: Session): boolean => calls === 0 && keys.size === 0;
 
-const isRejected = (completion: Completion): boolean =>
+export const isRejected = (completion: Completion): boolean =>
   completion.type === 'fail' && statusOf(completion) !== undefined;
 
 /** The contracts count these as answers. With a new session, a client might also escape its rate limit. */
-const isUsualRefusal = (completion: Completion): boolean => isConflict(completion) || isRateLimited(completion);
+export const isUsualRefusal = (completion: Completion): boolean => isConflict(completion) || isRateLimited(completion);

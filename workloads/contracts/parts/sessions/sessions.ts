@@ -10,7 +10,7 @@ import { describeThrown } from '#harness/service/thrown';
 import type { ContractCall, WithSession } from '../client.ts';
 import type { FunctionRule } from '../definition.ts';
 import { errorOf } from '../history.ts';
-import { type Opening, SessionPool } from './pool.ts';
+import { isRejected, isUsualRefusal, type Opening, SessionPool } from './pool.ts';
 
 export const sessionFunctions = ['open', 'close'] as const;
 
@@ -33,7 +33,7 @@ export type InSession = (
 ) => Promise<Completion>;
 
 const poolOf = perRun(({ stack, keepsRejectedSessions = false }) => {
-  const pool = new SessionPool(keepsRejectedSessions);
+  const pool = new SessionPool((error) => isRejected(error) && (keepsRejectedSessions || isUsualRefusal(error)));
   stack?.atEnd?.(() => pool.closeAll());
   return pool;
 });

@@ -3,6 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { constants } from 'node:os';
 import { basename, join } from 'node:path';
 import { getSystemErrorMap } from 'node:util';
+import { assertionVariables } from '#harness/core/self-checks/assertions';
 import { At, Errno, longAt } from '../abi.ts';
 import { parseElf } from '../elf/elf.ts';
 import { withJvmFlag } from '../elf/jvm.ts';
@@ -40,7 +41,11 @@ export const candidatesFor = (name: string, { PATH = '' }: Readonly<Record<strin
 export function startCommand(caller: Caller): Reply {
   const { options, machine } = caller.system;
   const { args } = caller.process;
-  const variables = { HOSTNAME: options.hostname ?? machine.id, ...options.environment };
+  const variables = {
+    HOSTNAME: options.hostname ?? machine.id,
+    ...(options.readsAssertions && assertionVariables(options.environment)),
+    ...options.environment,
+  };
   const environment = Object.entries(variables).map(([name, value]) => `${name}=${value}`);
   const notFound = new Errno('ENOENT');
   let failure = notFound;

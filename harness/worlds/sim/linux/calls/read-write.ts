@@ -1,5 +1,6 @@
 /** The contents of open files: reading, writing, seeking, resizing and syncing. */
 import { sectorSize } from '#harness/core/faults/tear';
+import { assertionFile } from '#harness/core/self-checks/assertions';
 import { Errno, hex, isFile, isFolder, Missing, Seek } from '../abi.ts';
 import { pagesOf, reserveContent, resizeContent, syncContents, writeContent } from '../files/contents.ts';
 import type { Inode } from '../files/inode.ts';
@@ -77,6 +78,10 @@ export function write(system: System, [handle, offset, flags, thread]: Values, b
   const { inode } = file;
   if (inode.original.device === 'full') throw new Errno('ENOSPC');
   if (inode.original.device !== undefined || inode.original.ignoresWrites) return bytes.length;
+  if (inode.lastPath === assertionFile && system.options.readsAssertions) {
+    system.machine.writeAssertions(bytes);
+    return bytes.length;
+  }
   const wanted = offset === ownPosition ? file.position : offset;
   const start = flags & Open.append ? inode.size() : wanted;
   requireAlignment(flags, start, bytes.length);

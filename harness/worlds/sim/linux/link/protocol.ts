@@ -35,6 +35,7 @@ export const noticeTypes = [
 export const commandTypes = [
   'configure',
   'start',
+  'input',
   'signal',
   'finish',
   'close-memory',

@@ -62,7 +62,9 @@ export function tcpFaults(
         scheduler.at(scheduler.now + delay, action, undefined),
       );
       const silences = (socket: Socket): boolean =>
-        socket.host === clients && fault.nodes.includes(socket.peer.host.id) && loss.intercept(() => socket.abort());
+        (socket.host === clients || socket.host.isClient) &&
+        fault.nodes.includes(socket.peer.host.id) &&
+        loss.intercept(() => socket.abort());
       return activate(
         `lose ${fault.share} of the answers of ${fault.nodes}`,
         () => {

@@ -1,10 +1,14 @@
 /** A program in place of a container: its restart policy, its readiness, and what the history records of its life. */
 
 import { constants } from 'node:os';
+import { StringDecoder } from 'node:string_decoder';
+import type { ProgramChannel } from '#harness/core/client-program/channel';
+import { clientProgramId } from '#harness/core/client-program/model';
 import { unsimulatedNote } from '#harness/core/faults/malfunction';
 import { runsWith } from '#harness/core/model/revision';
 import { type NodeId, substitutionNote } from '#harness/core/model/types';
 import type { WorldOptions } from '#harness/core/model/world';
+import type { SelfCheckCollector } from '#harness/core/self-checks/collector';
 import { errorMessage } from '#harness/core/util/errors';
 import { memoryLimitOf } from '#harness/worlds/common/container-memory';
 import { crashWhileStopping, exitEventOf } from '#harness/worlds/common/exit-event';
@@ -33,6 +37,8 @@ export interface ServiceParts extends Pick<WorldOptions, 'target' | 'roles' | 'r
   readonly logs: Logs;
   readonly tasks: Tasks;
   readonly caveats: Caveats;
+  readonly selfChecks: SelfCheckCollector | undefined;
+  readonly clientProgram: ProgramChannel | undefined;
 }
 
 /** A program may start another one under a new name each time. */
@@ -40,13 +46,15 @@ const maxSubstitutions = 50;
 
 export function createService(id: NodeId, deployed: DeployedProgram, parts: ServiceParts): Service {
   const { program, settings } = deployed;
-  const { target, roles, recorder, clients, logs, tasks, caveats } = parts;
+  const { target, roles, recorder, clients, logs, tasks, caveats, selfChecks } = parts;
+  const channel = id === clientProgramId ? parts.clientProgram : undefined;
   const { kernel } = clients.host;
   const { scheduler } = kernel;
   const isHelper = !Object.hasOwn(roles, id);
   const restartDelayMs = createRestartPolicy(policyOf(settings));
   const substitutions = new Set<string>();
   let recent = new RecentOutput();
+  let assertionText = new StringDecoder();
   let lines = 0;
   let startedAt = 0;
   let exitCode: number | undefined;
@@ -57,6 +65,7 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
   const exited = (status: number | string, error: unknown): void => {
     const code = codeOf(status);
     exitCode = code;
+    channel?.exited(code);
     if (error !== undefined && recent.isEmpty) recent.add(errorMessage(error), scheduler.now / 1e6);
     const delayMs = restartDelayMs(code, (scheduler.now - startedAt) / 1e6);
     const restarts = delayMs !== undefined;
@@ -100,7 +109,10 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
         recent.add(line, scheduler.now / 1e6);
         lines++;
         logs.write(id, line);
+        if (channel === undefined) selfChecks?.logged(id, line);
+        else channel.logged(line);
       },
+      wroteAssertions: (bytes) => selfChecks?.wrote(id, assertionText.write(Buffer.from(bytes))),
       substituted: (text) => noteOnce(substitutionNote, text),
       readSpared: (path) => caveats.readSpared(id, path),
       lacked(what) {
@@ -109,7 +121,11 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
         noteOnce(substitutionNote, `${what} was not available`);
       },
       changed(kind) {
-        if (kind === 'started') [recent, startedAt] = [new RecentOutput(), scheduler.now];
+        if (kind === 'started') {
+          [recent, assertionText, startedAt] = [new RecentOutput(), new StringDecoder(), scheduler.now];
+          selfChecks?.flush(id);
+          selfChecks?.beginsFile(id);
+        }
         // Clients get no faults, so they must not be left with half-open connections.
         if (kind === 'power-cut') {
           for (const socket of clients.host.sockets()) if (socket.peer.host === host) socket.wasReset();
@@ -119,6 +135,7 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
       },
     },
   });
+  host.isClient = channel !== undefined;
   const [mainPort] = settings.ports;
   const addressOf = (port = mainPort ?? 0): string => `${addressForClients(host.index)}:${port}`;
   return {

@@ -40,7 +40,7 @@ export interface LinuxPrograms {
   deploy(id: NodeId, ofRun: RunOptions): Promise<DeployedProgram>;
 }
 
-type RunOptions = Pick<LinuxOptions, 'logCall' | 'codeWatch' | 'addsNoJvmFlag'>;
+type RunOptions = Pick<LinuxOptions, 'logCall' | 'codeWatch' | 'addsNoJvmFlag' | 'readsAssertions'>;
 
 interface Prepared {
   readonly container: SystemContainer;
@@ -141,6 +141,7 @@ async function deploy(id: NodeId, all: ReadonlyMap<string, Prepared>, ofRun: Run
       ...defined({ stopSignal: container.stopSignal ?? root.config.StopSignal }),
     },
     ...(healthCheck !== undefined && { isHealthy: program.isHealthy }),
+    takeConsole: program.takeConsole,
     redeploy: (changes) => program.redeploy({ ...(all.get(nameOf(id, changes)) as Prepared).options, ...ofRun }),
     laterSettings: later.map((one) => ({ ...one.container, environment: one.options.environment })),
   };

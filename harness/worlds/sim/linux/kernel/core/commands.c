@@ -44,7 +44,10 @@ void obey(const Record *command) {
     settings.logs_calls = values[5];
     break;
   case COMMAND_START:
-    start_process(values[0], values[1]);
+    start_process(values[0], values[1], values[2]);
+    break;
+  case COMMAND_INPUT:
+    add_input(command->bytes, command->size);
     break;
   case COMMAND_SIGNAL:
     signal_from_outside(values[0], values[1]);

@@ -48,7 +48,8 @@ typedef enum {
 typedef enum {
   // Events, which any message may contain.
   COMMAND_CONFIGURE,    // seed, IP address, epoch in seconds, switches and stalls per million calls, whether to log
-  COMMAND_START,        // process, whether to print its output
+  COMMAND_START,        // process, whether to print its output, whether it gets input
+  COMMAND_INPUT,        // ; the next bytes of that input
   COMMAND_SIGNAL,       // process, signal
   COMMAND_FINISH,       // thread, result
   COMMAND_CLOSE_MEMORY, // real descriptor

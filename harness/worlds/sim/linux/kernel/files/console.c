@@ -1,4 +1,4 @@
-// The standard streams. As in a container, the input is empty and the outputs look like pipes.
+// The standard streams. As in a container, the input is usually empty and the outputs look like pipes.
 // Unlike /dev/null, the input fails to seek. Programs expect that, since it is often a pipe.
 #include "files.h"
 
@@ -45,7 +45,7 @@ File *reopen_output(File *file) {
   return copy;
 }
 
-void open_console(Process *process, bool prints) {
-  install_at(process, 0, create_file(&input_type, O_RDWR), 0);
+void open_console(Process *process, bool prints, bool has_input) {
+  install_at(process, 0, has_input ? create_input() : create_file(&input_type, O_RDWR), 0);
   for (int stream = 1; stream <= 2; stream++) install_at(process, stream, create_output(prints ? stream : 0), 0);
 }

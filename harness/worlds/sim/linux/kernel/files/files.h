@@ -119,7 +119,10 @@ File *create_stored_file(int flags);
 bool is_stored(const File *file);
 
 // console.c
-void open_console(Process *process, bool prints);
+void open_console(Process *process, bool prints, bool has_input);
+// The standard input of a client program: a pipe to which the simulator writes, and which it never closes.
+File *create_input(void);
+void add_input(const void *bytes, size_t size);
 // Stream 0 discards the output.
 File *create_output(int stream);
 // Returns null for another kind of file.

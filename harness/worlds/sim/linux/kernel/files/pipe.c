@@ -33,6 +33,7 @@ struct PipeEnd {
 };
 
 static Pipe *named_pipes;
+static Pipe *input;
 
 static bool reads(const File *file) {
   return (file->flags & O_ACCMODE) != O_WRONLY;
@@ -49,7 +50,7 @@ static void announce_to(const Pipe *pipe, bool (*is_concerned)(const File *file)
 }
 
 static size_t room_in(const Pipe *pipe) {
-  return pipe->capacity - pipe->unread.size;
+  return pipe->capacity - MIN(pipe->unread.size, pipe->capacity);
 }
 
 static long read_pipe(File *file, Transfer *transfer) {
@@ -148,6 +149,18 @@ static File *create_end(Pipe *pipe, int flags) {
   if (reads(&end->file)) join(&pipe->readers);
   if (writes(&end->file)) join(&pipe->writers);
   return &end->file;
+}
+
+File *create_input(void) {
+  input = create_pipe();
+  create_end(input, O_WRONLY);
+  return create_end(input, O_RDONLY);
+}
+
+// The simulator cannot wait, so this may exceed the capacity.
+void add_input(const void *bytes, size_t size) {
+  memcpy(buffer_extend(&input->unread, size), bytes, size);
+  announce_to(input, reads, READABLE);
 }
 
 File *open_named_pipe(long inode, int flags) {

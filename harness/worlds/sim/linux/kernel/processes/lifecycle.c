@@ -34,9 +34,9 @@ static void load_program(void) {
   learn_identity();
 }
 
-void start_process(int id, bool prints) {
+void start_process(int id, bool prints, bool has_input) {
   Process *process = create_process(id, create_space());
-  open_console(process, prints);
+  open_console(process, prints, has_input);
   create_thread(process, id, load_program);
 }
 

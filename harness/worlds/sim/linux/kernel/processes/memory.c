@@ -54,6 +54,9 @@ static long place(unsigned long address, size_t size, int protection, int flags,
     // An allocator that picks addresses at random tries another one.
     if (!is_program_range(address, size) && (flags & MAP_FIXED_NOREPLACE)) return -EEXIST;
     if (!is_program_range(address, size)) return missing("a fixed address above", KERNEL_CODE, ENOMEM);
+    // The shadow memory of AddressSanitizer would replace the libraries, which Linux puts elsewhere.
+    bool covers_libraries = address < LIBRARY_AREA && size > LIBRARY_AREA - address;
+    if (covers_libraries) return missing("a fixed range across", LIBRARY_AREA, ENOMEM);
     long result = HOST(mmap, address, size, protection, flags, real_descriptor, offset);
     if (result >= 0) note_remapping(address, size, 0, 0);
     return result;

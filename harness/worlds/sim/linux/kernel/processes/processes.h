@@ -190,7 +190,7 @@ Process *find_process(int id);
 // An ID of 0 means the current process.
 Process *process_or_own(int id);
 Process *fork_process(bool shares_memory);
-void start_process(int id, bool prints);
+void start_process(int id, bool prints, bool has_input);
 // The part of exec that discards the old program.
 void clear_process(void);
 _Noreturn void end_process(int status);

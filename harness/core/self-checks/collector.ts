@@ -1,0 +1,112 @@
+/**
+ * Turns what the programs of a run say about themselves into notes of its history: their assertions, and the reports of their sanitizers.
+ * Each is noted once, so a program that repeats itself costs no memory.
+ */
+import { caveatNote } from '../faults/caveats.ts';
+import { serviceOf } from '../faults/topology.ts';
+import { formatCount, truncate } from '../measure/format.ts';
+import type { Json, NodeId } from '../model/types.ts';
+import { createLineSplitter, type LineSplitter } from '../util/lines.ts';
+import { parseAssertion } from './assertions.ts';
+import { type SanitizerReport, SanitizerScanner } from './sanitizers.ts';
+
+/** Data: an `Assertion`. */
+export const assertionNote = 'assertion';
+/** Data: a `SanitizerReport`. */
+export const sanitizerNote = 'sanitizer-report';
+
+export const limits = {
+  /** The characters of assertions that are read from one start of a node. */
+  text: 16_000_000,
+  assertions: 10_000,
+  reports: 20,
+};
+
+export interface CollectorParts {
+  note(node: NodeId, name: string, data: Json): void;
+  mask(text: string): string;
+}
+
+interface AssertionFile {
+  readonly lines: LineSplitter;
+  length: number;
+}
+
+export class SelfCheckCollector {
+  readonly #parts: CollectorParts;
+  readonly #files = new Map<NodeId, AssertionFile>();
+  readonly #scanners = new Map<NodeId, SanitizerScanner>();
+  /** The states that have been noted, by the ID of an assertion. */
+  readonly #states = new Map<string, Set<string>>();
+  readonly #reports = new Set<string>();
+  readonly #caveats = new Set<string>();
+
+  constructor(parts: CollectorParts) {
+    this.#parts = parts;
+  }
+
+  /** Takes the next text of a node's file of assertions. */
+  wrote(node: NodeId, text: string): void {
+    const file = this.#files.get(node) ?? {
+      lines: createLineSplitter((line) => this.#readAssertion(node, line), limits.text),
+      length: 0,
+    };
+    this.#files.set(node, file);
+    file.lines.write(text.slice(0, Math.max(0, limits.text - file.length)));
+    file.length += text.length;
+    if (file.length > limits.text)
+      this.#warn(node, `wrote more than ${limits.text / 1e6} MB of assertions in one start, and the rest was not read`);
+  }
+
+  /** Drops the line that a crash or a truncation has left unfinished. */
+  beginsFile(node: NodeId): void {
+    this.#files.delete(node);
+  }
+
+  logged(node: NodeId, line: string): void {
+    const scanner = this.#scanners.get(node) ?? new SanitizerScanner((report) => this.#addReport(node, report));
+    this.#scanners.set(node, scanner);
+    scanner.add(line);
+  }
+
+  /** Call it when the node's output has ended. Default: that of all nodes. */
+  flush(node?: NodeId): void {
+    for (const [id, scanner] of this.#scanners) if (id === (node ?? id)) scanner.flush();
+  }
+
+  #readAssertion(node: NodeId, line: string): void {
+    if (line.trim() === '') return;
+    const parsed = parseAssertion(line, this.#parts.mask);
+    if (parsed.kind === 'malformed')
+      this.#warn(node, `wrote an assertion that ${parsed.problem}, which was not checked`);
+    if (parsed.kind !== 'assertion') return;
+    const { assertion } = parsed;
+    const states = this.#states.get(assertion.id) ?? new Set();
+    if (states.has(assertion.state)) return;
+    // The first broken ones are kept in any case.
+    const limit = limits.assertions + (assertion.state === 'broken' ? limits.reports : 0);
+    if (states.size === 0 && this.#states.size >= limit) {
+      this.#warn(
+        node,
+        `has more than ${formatCount(limits.assertions)} different assertions, and the others were not counted`,
+      );
+      return;
+    }
+    this.#states.set(assertion.id, states.add(assertion.state));
+    this.#parts.note(node, assertionNote, assertion);
+  }
+
+  #addReport(node: NodeId, report: SanitizerReport): void {
+    if (this.#reports.has(report.id) || this.#reports.size === limits.reports) return;
+    this.#reports.add(report.id);
+    const text = (one: string): string => truncate(this.#parts.mask(one), 300);
+    const { anomaly, title, id, lines } = report;
+    this.#parts.note(node, sanitizerNote, { anomaly, title: text(title), id: text(id), lines: lines.map(text) });
+  }
+
+  #warn(node: NodeId, clause: string): void {
+    const caveat = `${serviceOf(node)} ${clause}`;
+    if (!this.#caveats.has(caveat)) this.#parts.note(node, caveatNote, caveat);
+    this.#caveats.add(caveat);
+  }
+}

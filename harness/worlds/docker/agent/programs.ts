@@ -1,0 +1,22 @@
+/** The requests about the programs in a container: their assertions, and what a client program may reach. */
+import { mainProcess } from './context.ts';
+import { AssertionFiles } from './files/assertions.ts';
+import { confine } from './network/confinement.ts';
+import type { AgentEvent, AgentRequest } from './protocol.ts';
+import type { EngineCall } from './removal.ts';
+
+type ProgramRequest = Extract<AgentRequest, { do: 'follow-assertions' | 'read-assertions' | 'confine' }>;
+
+export function createProgramRequests(
+  call: EngineCall,
+  emit: (event: AgentEvent) => void,
+): (request: ProgramRequest) => Promise<object> {
+  const assertionFiles = new AssertionFiles(emit);
+  return async (request) => {
+    const pid = 'container' in request ? await mainProcess(call, request.container) : undefined;
+    if (request.do === 'follow-assertions') assertionFiles.follow(request.node, pid);
+    if (request.do === 'read-assertions') assertionFiles.readAll();
+    if (request.do === 'confine' && pid !== undefined) await confine(pid, request.addresses);
+    return {};
+  };
+}
