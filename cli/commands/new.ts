@@ -1,12 +1,13 @@
 /** `pitchpole new`: writes a short config file for the user's own service, which runs as it is and shows which lines to change. */
 
-import { lstatSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { lstatSync, mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import type { Context } from '../../controller/context.ts';
 import { findConfig } from '../../controller/options/config.ts';
 import * as read from '../../controller/options/values.ts';
 import { refuseForeign } from '../../controller/results/own-files.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
+import { fromBuild, languages, programConfigText, programFiles } from '../scaffold/client-programs.ts';
 import { fromCompose, fromImage, serversIn } from '../scaffold/containers.ts';
 import {
   type ModuleTemplate,
@@ -27,9 +28,11 @@ interface Flags {
   readonly nodes?: string;
   readonly workload?: string;
   readonly implements?: string;
+  readonly client?: string;
 }
 
 const configFile = 'pitchpole.config.ts';
+const programFolder = 'client';
 const howToRun = '  npx pitchpole run\nResults go into .pitchpole, which belongs in your .gitignore.';
 
 export async function create(context: Context, name: string, flags: Flags): Promise<number> {
@@ -63,11 +66,12 @@ export async function create(context: Context, name: string, flags: Flags): Prom
     throw usageError('--implements takes one mechanism.', 'Start with one, and then list the others in `implements`.');
   }
   const wantsContainers = [image, compose, nodes, flags.port].some((flag) => flag !== undefined);
-  if (mechanism !== undefined && !wantsContainers) {
+  if (mechanism !== undefined && !wantsContainers && flags.client === undefined) {
     const ofModule = moduleTemplates.get(mechanism);
     if (ofModule !== undefined) return createModule(context, name, mechanism, ofModule);
   }
   const port = flags.port === undefined ? undefined : read.wholeNumber(1, 65_535)(flags.port, '--port');
+  if (flags.client !== undefined) return createWithProgram(context, name, flags, flags.client, port);
   const protocol = protocolOf(context, name, flags, port);
   if (protocol !== undefined) return createSql(context, name, flags, protocol, port);
   const template = mechanism === undefined ? workloadTemplate(workload) : await contractTemplate(mechanism);
@@ -117,6 +121,46 @@ function createModule(context: Context, name: string, mechanism: string, templat
     `Created ${file} and ${configFile}. Call your code in the first, give its settings in the second, then run:`,
     howToRun,
     'This tests Node.js code. For a service in containers, delete both files and add --image or --compose.',
+  ];
+  context.stdout.write(`${lines.join('\n')}\n`);
+  return 0;
+}
+
+function createWithProgram(context: Context, name: string, flags: Flags, wanted: string, port?: number): number {
+  const { image, compose, nodes, implements: mechanism = 'consensus', workload = 'register' } = flags;
+  const language = languages.find((one) => one.name === wanted);
+  if (language === undefined)
+    throw read.noSuch(
+      'language for --client',
+      wanted,
+      languages.map((one) => one.name),
+    );
+  if (mechanism !== 'consensus' || workload !== 'register') {
+    throw usageError(
+      `--client has no template for \`${flags.implements ?? workload}\`.`,
+      'Use --implements consensus or --workload register, and then give the same program to another contract or workload.',
+    );
+  }
+  if (lstatSync(join(context.folder, programFolder), { throwIfNoEntry: false }) !== undefined)
+    throw usageError(`\`${programFolder}\` already exists.`, 'Run this in a new folder, such as `chaos`.');
+  const count = (): number => read.wholeNumber(1, 99)(nodes ?? '3', '--nodes');
+  const ofImage = image === undefined ? undefined : fromImage(image, count(), port);
+  const containers =
+    compose === undefined
+      ? (ofImage ?? fromBuild(name, language, count(), port))
+      : fromCompose(context, { files: [compose].flat() }, nodes?.split(','), port);
+  const hasLeader = flags.implements !== undefined || (flags.workload === undefined && containers.isCluster === true);
+  writeConfig(context, programConfigText(name, language, containers, hasLeader));
+  for (const [path, text] of programFiles(language)) {
+    const file = join(context.folder, programFolder, path);
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, text, { flag: 'wx' });
+  }
+  const lines = [
+    `Created ${configFile} and ${programFolder}/. Fill in ${programFolder}/${language.calls}, and adapt the containers and promises. Then run:`,
+    `  sh ${programFolder}/build.sh`,
+    `  npx pitchpole run ${name}/generated -w sim --search 2m`,
+    'Results go into .pitchpole, which belongs in your .gitignore, as does bin.',
   ];
   context.stdout.write(`${lines.join('\n')}\n`);
   return 0;

@@ -75,12 +75,17 @@ export const testCommands: Commands = {
         "Test the service against this mechanism's failure patterns, such as consensus, lock or rate-limit. For a plain store, give key-value or queue, and for SQL transactions postgres or mysql",
       ).argParser((mechanism, earlier?: string) => (earlier === undefined ? mechanism : `${earlier},${mechanism}`)),
       option(
+        '--client <language>',
+        'Also write a client program in go, rust, java or python, for a protocol other than HTTP. It tests consensus, or the workload register',
+      ),
+      option(
         '--workload <name>',
         'Start from this workload: actions (your own requests and invariants), register, append, set, deliveries or bank (default: actions with --compose, otherwise register)',
       ),
     ],
     examples: [
       'pitchpole new kv --implements consensus',
+      'pitchpole new kv --client go',
       'pitchpole new limiter --implements rate-limit',
       'pitchpole new db --implements postgres --image postgres:17',
       'pitchpole new shop --compose compose.yaml',

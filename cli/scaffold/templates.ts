@@ -20,6 +20,8 @@ export interface Template {
   /** How many nodes take requests. Default: 1. */
   readonly nodes?: number | undefined;
   readonly imports: readonly string[];
+  /** What comes before the service. */
+  readonly declarations?: string;
   /** The fields of `defineService`, without their common indentation. */
   fields(containers: ContainerSection): string;
 }
@@ -106,7 +108,11 @@ const templates = {
 
 export const workloadTemplates: ReadonlyMap<string, Template> = new Map(Object.entries(templates));
 
-export function configText(name: string, { imports, fields, isShort }: Template, containers: ContainerSection): string {
+export function configText(
+  name: string,
+  { imports, declarations, fields, isShort }: Template,
+  containers: ContainerSection,
+): string {
   const { lines, shortLines } = containers;
   const health = "// health: '/health', // a path that returns 2xx when a node is ready (default: its port is open)";
   const body = [
@@ -115,7 +121,7 @@ export function configText(name: string, { imports, fields, isShort }: Template,
     fields(containers),
   ];
   return `import { ${[...containers.imports, 'defineConfig', 'defineService', ...imports].join(', ')} } from 'pitchpole';
-
+${declarations === undefined ? '' : `\n${declarations}\n`}
 const service = defineService({
 ${body.join('\n').replace(/^(?=.)/gm, '  ')}
 });

@@ -365,6 +365,27 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     },
   ],
 
+  'test-from-go.md': [
+    { command: 'npx pitchpole new kv --client go --port 2379' },
+    { command: 'cp node_modules/pitchpole/examples/etcd/calls.go client' },
+    { command: 'cp node_modules/pitchpole/examples/etcd/build.sh .' },
+    { command: '(cd client && go get go.etcd.io/etcd/client/v3@v3.5.21 && go mod tidy && sh build.sh)' },
+    { command: 'sh build.sh 3.5.21' },
+    {
+      command: 'npx pitchpole run kv/generated -w sim --search 15m',
+      narrow: '--seed 1',
+      exit: 1,
+      shows: /Stale read.*shrunk {2}to/s,
+    },
+    { command: 'sh build.sh 3.5.36' },
+    {
+      command: 'npx pitchpole replay <original> --seeds 50',
+      fill: originalOfShrunk,
+      narrow: '--seeds 10',
+      shows: /\b0 of 10 trials failed/,
+    },
+  ],
+
   'test-a-mechanism.md': [
     { command: 'cp node_modules/pitchpole/examples/raft/app/* .' },
     { command: 'docker build -t kv .' },
