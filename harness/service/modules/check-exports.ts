@@ -1,18 +1,12 @@
 /** Asks a module that has started what it exports, so that a mistake there is not reported as a failure of the service. */
+
 import { relative } from 'node:path';
 import type { Connection } from '../../core/model/target.ts';
 import { HarnessError, Refusal } from '../../core/util/errors.ts';
 import { overHttp, sessionOptions } from '../http-session.ts';
 import { suggestion } from '../mistakes.ts';
+import type { ExpectedExports } from './module.ts';
 import type { Loaded } from './protocol.ts';
-
-export interface ExpectedExports {
-  readonly file: string;
-  /** All operations and hooks of its contracts. */
-  readonly known: readonly string[];
-  /** Those that the scenarios call. */
-  readonly used: readonly string[];
-}
 
 /** @throws Refusal if the module did not load, or if a function is missing or would never be called */
 export async function checkExports(connection: Connection, { file, known, used }: ExpectedExports): Promise<void> {

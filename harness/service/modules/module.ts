@@ -10,7 +10,6 @@ import { mistake, preview, refuseUnknownKeys } from '../mistakes.ts';
 import { absolute, isPath, type ServicePrograms } from '../programs.ts';
 import type { Service } from '../service.ts';
 import { resolveStubs } from '../stubs/stubs.ts';
-import type { ExpectedExports } from './check-exports.ts';
 import { declaredExports } from './declared-exports.ts';
 import { modulePort, type StubRouteOfHost } from './protocol.ts';
 
@@ -19,6 +18,14 @@ export interface ServiceModule
   extends Pick<ServiceProgram, 'environment' | 'workingFolder' | 'addons' | 'replicas' | 'after' | 'restart'> {
   /** The file that exports the operations. A string is relative to the working directory. */
   readonly entry: string | URL;
+}
+
+export interface ExpectedExports {
+  readonly file: string;
+  /** All operations and hooks of its contracts. */
+  readonly known: readonly string[];
+  /** Those that the scenarios call. */
+  readonly used: readonly string[];
 }
 
 interface ResolvedModule extends ExpectedExports {
