@@ -73,6 +73,8 @@ const firstRevisionWith = {
   selfChecks: 5,
   /** A round ends only when its group has settled. */
   settling: 5,
+  /** In the search, the holder of a lock renews it again after an error. */
+  repeatedRenewals: 5,
   /** A search is partial if it never called one of its hooks. */
   uncalledHooks: 5,
   /** The search stops nodes gracefully, lets disks hang, sends floods of writes, and tells later trials which crash sites it has tried. */

@@ -5,8 +5,10 @@
 
 import { hasErrorKind } from '#harness/core/measure/outcomes';
 import { seconds } from '#harness/core/model/define';
+import { runsWith } from '#harness/core/model/revision';
 import type { Nanos, NodeId, Operation } from '#harness/core/model/types';
 import { nodeOfClient } from '#workloads/search/load';
+import { wasDeclined } from '../../parts/completions.ts';
 import { needsPromise, type ScenarioDefinition } from '../../parts/definition.ts';
 import { isOk } from '../../parts/history.ts';
 import { failoverNemeses, failoverOf, reactionTimeOf, replicasAmong } from '../../parts/replicas/failover.ts';
@@ -70,6 +72,7 @@ function createContests(locks: Locks, canRenew: boolean): Contests {
   const outlastsLeases = canRenew && lease <= shortLease;
   // A lock should be held for longer than a failover takes, and a contender should wait for longer than one lease.
   const longestHold = outlastsLeases ? 3 * Math.max(lease, reaction) : Math.min(3 * reaction, 1.2 * lease);
+  const repeatsRenewals = runsWith('repeatedRenewals', locks.soFar().header);
   const openRequests = new Set<{ readonly node: NodeId }>();
   const running: Promise<void>[] = [];
 
@@ -79,7 +82,8 @@ function createContests(locks: Locks, canRenew: boolean): Contests {
     while (canRenew && now() + lease / 3 < end) {
       await sleep(lease / 3);
       const renewal = await use('renew', grant);
-      if (!isOk(renewal)) break;
+      // A new leader may extend all leases, so only an owner that tries again holds its lock across a failover.
+      if (!isOk(renewal) && (wasDeclined(renewal.completion) || !repeatsRenewals)) break;
     }
     await sleep(Math.max(locks.moment, end - now()));
     if (locks.canWrite) await use('write', grant);
