@@ -7,7 +7,7 @@ import { findConfig } from '../../controller/options/config.ts';
 import * as read from '../../controller/options/values.ts';
 import { refuseForeign } from '../../controller/results/own-files.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
-import { fromBuild, languages, programConfigText, programFiles } from '../scaffold/client-programs.ts';
+import { fromBuild, languages, programConfigText, programFiles, withImage } from '../scaffold/client-programs.ts';
 import { fromCompose, fromImage, serversIn } from '../scaffold/containers.ts';
 import {
   type ModuleTemplate,
@@ -138,7 +138,7 @@ function createWithProgram(context: Context, name: string, flags: Flags, wanted:
   if (mechanism !== 'consensus' || workload !== 'register') {
     throw usageError(
       `--client has no template for \`${flags.implements ?? workload}\`.`,
-      'Use --implements consensus or --workload register, and then give the same program to another contract or workload.',
+      'Leave that flag out, with --nodes 1 for a single store. Then give the same program to another contract or workload.',
     );
   }
   if (lstatSync(join(context.folder, programFolder), { throwIfNoEntry: false }) !== undefined)
@@ -150,7 +150,7 @@ function createWithProgram(context: Context, name: string, flags: Flags, wanted:
       ? (ofImage ?? fromBuild(name, language, count(), port))
       : fromCompose(context, { files: [compose].flat() }, nodes?.split(','), port);
   const hasLeader = flags.implements !== undefined || (flags.workload === undefined && containers.isCluster === true);
-  writeConfig(context, programConfigText(name, language, containers, hasLeader));
+  writeConfig(context, programConfigText(name, withImage(language, image), containers, hasLeader));
   for (const [path, text] of programFiles(language)) {
     const file = join(context.folder, programFolder, path);
     mkdirSync(dirname(file), { recursive: true });

@@ -28,6 +28,10 @@ export const languages: readonly Language[] = [
   { name: 'python', calls: 'calls.py', image: 'python:3-slim', command: ['python3', '/app/client/calls.py'] },
 ];
 
+/** A static program runs in any image, so it takes that of the nodes, which the user has. */
+export const withImage = (language: Language, image: string | undefined): Language =>
+  image !== undefined && language.image === staticProgram.image ? { ...language, image } : language;
+
 /** The program's files, by their paths in its folder. */
 export function programFiles({ name }: Language): Map<string, string> {
   const folder = fileURLToPath(new URL(`./clients/${name}`, import.meta.url));

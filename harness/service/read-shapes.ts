@@ -4,6 +4,7 @@
  */
 import type { ClientFactory, Connection } from '../core/model/target.ts';
 import type { Completion, Json } from '../core/model/types.ts';
+import { definitionOf, refuseOutput } from './client-program/definition.ts';
 import type { HttpClient } from './http-client.ts';
 import { isObject } from './json.ts';
 import { mistake, preview } from './mistakes.ts';
@@ -73,10 +74,14 @@ const shapes: Readonly<Record<string, Readonly<Record<string, Shape>>>> = {
   'unique-ids': { generate: id },
 };
 
-/** Once a client has returned real data in the right shape, a wrong shape is the service's doing and is left to the checkers. */
+/**
+ * Once a client has returned real data in the right shape, a wrong shape is the service's doing and is left to the checkers.
+ * A program that runs inside the run can tell the two apart, so it is refused in any case.
+ */
 export function withShapeCheck(workload: string, factory: ClientFactory): ClientFactory {
   if (!Object.hasOwn(shapes, workload) || typeof factory !== 'function') return factory;
   const proven = new Set<string>();
+  const isProgram = definitionOf(factory) !== undefined;
   const checked: ClientFactory = (connection, settings) => {
     const client = factory(connection, settings);
     return {
@@ -88,12 +93,14 @@ export function withShapeCheck(workload: string, factory: ClientFactory): Client
           const output = completion?.type === 'ok' ? completion.output : undefined;
           if (shape === undefined || output === undefined || proven.has(action)) return done(completion);
           if (!shape.accepts(output, input)) {
+            if (isProgram)
+              throw refuseOutput(connection, `\`${action}\` returned ${preview(output)}, and not ${shape.expects}`);
             // The client's callback is not guarded, but timers are.
             return connection.after(0, () => {
               throw wrongShape(workload, action, shape, output);
             });
           }
-          if (hasData(output) && (shape !== steps || Array.isArray(output))) proven.add(action);
+          if (!isProgram && hasData(output) && (shape !== steps || Array.isArray(output))) proven.add(action);
           done(completion);
         }),
     };

@@ -111,10 +111,10 @@ export class ProgramChannel implements RunningClientProgram {
 
   exited(code: number): void {
     this.#sanitizers.flush();
-    this.#fail(
-      `exited with code ${code}`,
-      'It must respond with `fail` or `info` if an operation fails, and exit only when its standard input closes.',
-    );
+    const hint = this.#hasResponded
+      ? 'It must respond with `fail` or `info` if an operation fails, and exit only when its standard input closes.'
+      : 'Check that it has been built, and its command and its mounts.';
+    this.#fail(`exited with code ${code}`, hint);
   }
 
   /** Returns a function that says whether the responses that are late now have come. Until then, the program may be hanging. */
@@ -193,7 +193,7 @@ export class ProgramChannel implements RunningClientProgram {
       const error = truncate(this.#parts.mask(completion.error), 300);
       this.#fail(
         `got an unexpected answer to \`${action}\` at ${node} (${error})`,
-        'Correct that call, or the port of the nodes.',
+        'Correct that call, the port of the nodes, or the name in `operations` or `hooks`.',
       );
     }
   }
@@ -202,7 +202,7 @@ export class ProgramChannel implements RunningClientProgram {
     if (this.#failure !== undefined) return this.#failure;
     const log = lines.map((line) => `\n  ${truncate(this.#parts.mask(line), 300)}`).join('');
     const error = new Refusal(
-      `The client program ${problem}. ${log ? `Its log:${log}` : 'It has logged nothing.'}`,
+      `The client program ${problem}. ${log ? `Its log:${log}\n` : 'It has logged nothing.'}`,
       hint,
     );
     this.#failure = error;

@@ -20,9 +20,10 @@ export interface RecordMask {
   apply<T>(record: T): T;
 }
 
-const textFields = new Set(
-  'error request reply how skipped summary because why remark doubts vacuous notFound statements'.split(' '),
-);
+const textFields = new Set([
+  ...'error request reply how skipped summary because why remark doubts vacuous notFound statements'.split(' '),
+  ...['reproduction', 'excerpt'],
+]);
 const dataFields = new Set('input output key keys values state numbers'.split(' '));
 /** Data with fields of text among it. */
 const noteFields = new Set(['data', 'details']);

@@ -30,6 +30,8 @@ export interface CollectorParts {
 interface AssertionFile {
   readonly lines: LineSplitter;
   length: number;
+  /** Its last few characters. */
+  end: string;
 }
 
 export class SelfCheckCollector {
@@ -50,17 +52,21 @@ export class SelfCheckCollector {
     const file = this.#files.get(node) ?? {
       lines: createLineSplitter((line) => this.#readAssertion(node, line), limits.text),
       length: 0,
+      end: '',
     };
     this.#files.set(node, file);
     file.lines.write(text.slice(0, Math.max(0, limits.text - file.length)));
     file.length += text.length;
+    file.end = (file.end + text.slice(-8)).slice(-8);
     if (file.length > limits.text)
       this.#warn(node, `wrote more than ${limits.text / 1e6} MB of assertions in one start, and the rest was not read`);
   }
 
-  /** Drops the line that a crash or a truncation has left unfinished. */
-  beginsFile(node: NodeId): void {
+  /** Reads a last assertion that lacks only its line end. One that a crash or a truncation has cut short is dropped. */
+  endFile(node: NodeId): void {
+    const file = this.#files.get(node);
     this.#files.delete(node);
+    if (file !== undefined && file.length <= limits.text && /}\s*}\s*$/.test(file.end)) file.lines.flush();
   }
 
   logged(node: NodeId, line: string): void {
@@ -69,9 +75,14 @@ export class SelfCheckCollector {
     scanner.add(line);
   }
 
-  /** Call it when the node's output has ended. Default: that of all nodes. */
-  flush(node?: NodeId): void {
-    for (const [id, scanner] of this.#scanners) if (id === (node ?? id)) scanner.flush();
+  endOutput(node: NodeId): void {
+    this.#scanners.get(node)?.flush();
+  }
+
+  /** Call it when the run ends. */
+  flush(): void {
+    for (const node of this.#scanners.keys()) this.endOutput(node);
+    for (const node of this.#files.keys()) this.endFile(node);
   }
 
   #readAssertion(node: NodeId, line: string): void {

@@ -75,10 +75,16 @@ describe('an assertion', () => {
     const text = line('Always', false);
     const history = historyAfter((collector) => {
       collector.wrote('n1', text.slice(0, 30));
-      collector.beginsFile('n1');
+      collector.endFile('n1');
       for (const character of text) collector.wrote('n1', character);
     });
     expect([anomaliesIn(history).length, caveatsIn(history)]).toEqual([1, []]);
+  });
+
+  it('counts without a line end, and two in one line make a pass partial', () => {
+    const text = line('Always', false).trim();
+    expect(anomaliesIn(written(text))).toHaveLength(1);
+    expect(caveatsIn(written(text, text))).toEqual([expect.stringContaining('is no JSON object')]);
   });
 
   it('about the build of the SDK for Go does not count, nor do other events', () => {

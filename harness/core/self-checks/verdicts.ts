@@ -1,7 +1,7 @@
 /** What the programs' own assertions and sanitizers mean for a run and for a search. A history without their notes gets no verdict. */
 import { counted, formatDuration } from '../measure/format.ts';
 import { injectedFaults } from '../measure/phases.ts';
-import type { History, NodeEvent } from '../model/types.ts';
+import type { History, Nanos, NodeEvent } from '../model/types.ts';
 import { type Anomaly, invalid, measured, type Verdict, valid } from '../model/verdict.ts';
 import type { SearchCoverage } from '../search/coverage.ts';
 import { groupsOf } from '../util/groups.ts';
@@ -13,6 +13,9 @@ const maxListed = 10;
 
 const notesOf = ({ events }: History, wanted: string): NodeEvent[] =>
   events.filter(({ kind, name }) => kind === 'note' && name === wanted);
+
+/** The run's clock stands at 0 until the cluster has formed. */
+const timeText = (at: Nanos): string => (at === 0 ? 'while the cluster was starting' : `after ${formatDuration(at)}`);
 
 export const selfCheckVerdicts = (history: History): Verdict[] => [
   ...assertionVerdicts(history),
@@ -42,7 +45,7 @@ function brokenAssertion({ node, at, data }: NodeEvent, history: History): Anoma
     .map(({ nemesis }) => nemesis);
   const during = nemeses.length === 0 ? '' : `, during ${[...new Set(nemeses)].join(' and ')}`;
   const sentences = [
-    `Broken assertion: ${node} broke “${message}”${place && ` at ${place}`} after ${formatDuration(at)}${during}.`,
+    `Broken assertion: ${node} broke “${message}”${place && ` at ${place}`} ${timeText(at)}${during}.`,
     ...(details === undefined ? [] : [`Details: ${details}`]),
   ];
   return { name: 'broken-assertion', because: sentences.join(' '), operations: [], at, id, signature: id };
@@ -54,7 +57,7 @@ function sanitizerVerdicts(history: History): Verdict[] {
     const kind = anomaly === 'data-race' ? 'Data race' : 'Sanitizer report';
     return {
       name: anomaly,
-      because: `${kind}: ${node} has reported ${title} after ${formatDuration(at)}.`,
+      because: `${kind}: ${node} has reported ${title} ${timeText(at)}.`,
       operations: [],
       at,
       id,

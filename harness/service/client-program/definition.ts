@@ -4,7 +4,7 @@ import { milliseconds } from '#harness/core/model/define';
 import type { SystemContainer } from '#harness/core/model/stack/container';
 import type { ClientFactory, Connection } from '#harness/core/model/target';
 import type { NodeId } from '#harness/core/model/types';
-import { assert } from '#harness/core/util/errors';
+import { assert, type Refusal } from '#harness/core/util/errors';
 import { hookAction, hookTimeout } from '../hooks.ts';
 import { isObject } from '../json.ts';
 import { mistake, preview, refuseUnknownKeys } from '../mistakes.ts';
@@ -55,6 +55,13 @@ export function runningProgram({ stack }: Connection): RunningClientProgram {
   assert(stack?.clientProgram !== undefined, 'the run has no client program');
   return stack.clientProgram;
 }
+
+/** Ends the run because of a result with the wrong shape, which a checker could take for a bug of the service. */
+export const refuseOutput = (connection: Connection, problem: string): Refusal =>
+  runningProgram(connection).refuse(
+    `has a result with the wrong shape: ${problem}`,
+    'Correct its `output`. If the service has sent that, break an assertion in the client, or respond with `info`.',
+  );
 
 const defaultTimeoutMs = 5000;
 const owner = '`clientProgram` with `container`';

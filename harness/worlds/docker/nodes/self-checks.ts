@@ -35,7 +35,7 @@ export function createSelfChecks(
     extend: (listener) => ({
       ...listener,
       started(node, container) {
-        collector.flush(node);
+        collector.endOutput(node);
         link?.tell({ do: 'follow-assertions', node, container });
       },
       output(node, text) {
@@ -47,7 +47,7 @@ export function createSelfChecks(
       link = agent;
       agent.onEvent(({ assertions }) => {
         if (assertions === undefined) return;
-        if (assertions.isStart) collector.beginsFile(assertions.node);
+        if (assertions.isStart) collector.endFile(assertions.node);
         collector.wrote(assertions.node, assertions.text);
       });
     },

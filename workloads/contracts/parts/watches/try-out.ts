@@ -31,6 +31,6 @@ export async function tryWatch(
   const got = other === undefined ? commonestError(attempts) : `it emitted ${JSON.stringify(other)}`;
   throw new Refusal(
     `The operation \`watch\` never emitted the change of a write, even without faults (${got}).`,
-    'Watch all keys until `signal` is aborted, and emit each value as `read` would return it.',
+    'Watch all keys until the watch is closed, and emit each value as `read` would return it.',
   );
 }

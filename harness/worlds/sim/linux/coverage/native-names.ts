@@ -47,7 +47,7 @@ export async function withNativeNames(
     if (isStandard || (isSourceKnown && place.file === '')) return [];
     const folder = place.file === '' || rustSymbol.test(symbol) ? undefined : dirname(place.file);
     const isOwn = isSourceKnown ? !filesOfDependencies.test(place.file) : ownCrate === undefined || scope === ownCrate;
-    return { name, ...place, package: folder ?? scope ?? basename(program.path), isOwn, isReached };
+    return { name, ...place, package: folder ?? scope ?? `other code in ${basename(program.path)}`, isOwn, isReached };
   });
 }
 

@@ -123,8 +123,8 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
       changed(kind) {
         if (kind === 'started') {
           [recent, assertionText, startedAt] = [new RecentOutput(), new StringDecoder(), scheduler.now];
-          selfChecks?.flush(id);
-          selfChecks?.beginsFile(id);
+          selfChecks?.endOutput(id);
+          selfChecks?.endFile(id);
         }
         // Clients get no faults, so they must not be left with half-open connections.
         if (kind === 'power-cut') {
