@@ -8,19 +8,16 @@
 
 import { randomBytes } from 'node:crypto';
 import { Agent } from 'node:http';
-import { closedAddress } from '../../core/model/stack/closed-address.ts';
 import { withPlainStatus } from '../../core/model/stack/plain-status.ts';
-import type { RunningStack } from '../../core/model/target.ts';
-import { isSystem } from '../../core/model/target-kinds.ts';
 import { assembledNote, type Evidence, type NodeId } from '../../core/model/types.ts';
 import type { World, WorldOptions } from '../../core/model/world.ts';
 import { defined } from '../../core/util/defined.ts';
 import { HarnessError } from '../../core/util/errors.ts';
-import { createRandom } from '../../core/util/random.ts';
 import type { AgentLink } from './agent-link.ts';
 import { createCallRecording } from './calls.ts';
 import { type ClientPorts, createClientPorts } from './clients/client-ports.ts';
 import { createContainerProgram } from './clients/client-program.ts';
+import { connectionsTo } from './clients/connections.ts';
 import { createCluster, watchLinks } from './cluster.ts';
 import {
   connectEngine,
@@ -33,23 +30,17 @@ import {
 } from './engine/engine.ts';
 import { owner } from './engine/owner.ts';
 import { removeAll } from './engine/sweep.ts';
-import { ports } from './entry/settings.ts';
 import { needsRelays } from './faults/capabilities.ts';
 import type { ClusterParts } from './faults/injector.ts';
 import { createMalfunctions } from './faults/malfunctions.ts';
 import { createSparedFiles } from './faults/spared-files.ts';
 import { prepare } from './images/preparation.ts';
 import type { ContainerNode } from './nodes/container-node.ts';
-import { execIn } from './nodes/exec.ts';
-import { ask } from './nodes/http.ts';
 import { createLogCollector, type LogCollector } from './nodes/log-collector.ts';
-import { ownContainer, ownFolders } from './nodes/own-container.ts';
 import { createSelfChecks } from './nodes/self-checks.ts';
-import { isIsolated, type Started, startUp } from './nodes/start-up.ts';
+import { type Started, startUp } from './nodes/start-up.ts';
 import { createPhases, type Phases } from './phases.ts';
-import { createRedirect } from './redirect/redirect.ts';
-import type { Stack } from './redirect/stack.ts';
-import { createRunClock, measureEngineOffset, type RunClock } from './run-clock.ts';
+import { createRunClock, measureEngineOffset } from './run-clock.ts';
 import { createTracedStore } from './store/traced-store.ts';
 import { createOutside } from './stubs/outside.ts';
 
@@ -276,92 +267,6 @@ async function prepareTarget(
   );
   if (clientNode === undefined || target.prepare === undefined) return;
   await asClient('anywhere', () => target.prepare?.(connect(0, clientNode), recorder.header.workload));
-}
-
-/** How clients reach nodes and helpers: through their published ports on loopback. */
-function connectionsTo(
-  { seed, roles, secrets, target }: WorldOptions,
-  { nodes, helpers, agent }: Started,
-  { now, at, act, isOver }: RunClock,
-  http: Agent,
-  {
-    run,
-    engine,
-    labels,
-    outside,
-    clientPorts,
-    clientProgram,
-  }: Pick<Stack, 'engine' | 'labels' | 'outside'> &
-    Pick<ClusterParts, 'clientPorts' | 'clientProgram'> & { readonly run: string },
-): World['connection'] {
-  const random = createRandom(seed);
-  const ids = Object.keys(roles);
-  const reachable = new Map([...nodes, ...helpers].map((node) => [node.id, node]));
-  /** A container by its name, or all that have the name as an alias, such as the replicas of a service. */
-  const containersNamed = (name: string): readonly ContainerNode[] => {
-    const exact = reachable.get(name);
-    return exact === undefined
-      ? [...reachable.values()].filter(({ setting }) => setting.aliases?.includes(name))
-      : [exact];
-  };
-  const stack: RunningStack = {
-    containers: new Map([...reachable].map(([id, { setting }]) => [id, setting])),
-    learnSecret: (value) => secrets?.learn(value),
-    ...defined({ clientProgram }),
-    isIsolated: isIsolated(target),
-    ...(isSystem(target) && { asClient: clientPorts.asClient }),
-    addressForProgram: clientPorts.addressForProgram,
-    isDown: (name) => !containersNamed(name).some((container) => container.running()),
-    startsOf: (id) => reachable.get(id)?.incarnation() ?? 0,
-    atEnd: clientPorts.atEnd,
-    redirectDocker: (options) =>
-      createRedirect([...reachable.values()], { ...options, engine, labels, outside, name: `pitchpole-${run}` }),
-    own(name) {
-      const node = reachable.get(name);
-      return node && ownContainer(node, run);
-    },
-    ownFolders(names) {
-      const running = [...reachable.values()].filter((node) => node.alive());
-      const others = running.filter(({ id }) => !names.includes(id));
-      return ownFolders(
-        running.filter(({ id }) => names.includes(id)),
-        others,
-        { run, engine, agent },
-      );
-    },
-    async exec(name, command, timeoutMs) {
-      const container = containersNamed(name).find((one) => one.running());
-      if (container === undefined) throw new Error('it is down');
-      // The engine may listen on a TCP port.
-      return clientPorts.asClient('anywhere', () => execIn(container, { command }, timeoutMs));
-    },
-  };
-  return (process, node) => ({
-    process,
-    node,
-    nodes: ids,
-    stack,
-    now,
-    random: random.split(`client:${process}`),
-    after: (delay, action) => at(now() + delay, action),
-    request(to, body, timeout, done) {
-      const finish: typeof done = (reply) => {
-        if (isOver()) return;
-        done(reply);
-        act();
-      };
-      const port = reachable.get(to)?.port(ports.clients);
-      if (port === undefined) setImmediate(finish, { kind: 'refused', reason: `${to} is down` });
-      else ask({ agent: http, port, method: 'POST', path: '/request', body, timeoutMs: timeout / 1e6 }, finish);
-    },
-    address(to, port) {
-      const named = containersNamed(to);
-      const running = named.filter((container) => container.running());
-      const chosen = running[process % running.length] ?? named[0];
-      const published = chosen?.hostPorts.get(port ?? chosen.setting.ports[0] ?? 0);
-      return published === undefined ? closedAddress : `127.0.0.1:${published}`;
-    },
-  });
 }
 
 const startupError = (target: string, cause: unknown): HarnessError =>
