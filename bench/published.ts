@@ -12,7 +12,7 @@
  * state a library's settings. A promise under "would fail" then counts too, if it has the symptom and the fixed release lacks it.
  *
  *   npm run bench -- published [case ...] [--seeds 1,2,3] [--scenario NAME] [--duration 10m] [--budget 1m]
- *     [--search 20m] [--release affected|fixed] [--world docker|sim] [--settings-only] [--proof]
+ *     [--search 20m] [--keep-going] [--release affected|fixed] [--world docker|sim] [--settings-only] [--proof]
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -35,6 +35,7 @@ const { values, positionals } = parseArgs({
     scenario: { type: 'string' },
     duration: { type: 'string' },
     search: { type: 'string' },
+    'keep-going': { type: 'boolean', default: false },
     release: { type: 'string' },
     budget: { type: 'string' },
     world: { type: 'string', default: 'docker' },
@@ -171,6 +172,7 @@ function flagsFor({ PATTERN }: Case): string[] {
   const given = (['scenario', 'duration', 'budget', 'search'] as const).flatMap((name) =>
     values[name] === undefined ? [] : [`--${name}`, values[name]],
   );
+  if (values['keep-going']) given.push('--keep-going');
   if (values.search !== undefined) return ['service/generated', ...given, '--world', values.world];
   const pattern = PATTERN === undefined || values.scenario !== undefined ? [] : [`service/${PATTERN}`];
   const oneRun = values.world === 'sim' ? ['--world', 'sim', '--seeds', '1', '-j', '0'] : ['-j', '1'];
