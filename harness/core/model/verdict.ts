@@ -1,6 +1,7 @@
 /** Checkers and their verdicts. A verdict has three values, as in Jepsen; `unknown` never counts as a pass. */
 
 import type { ExemptionCounts } from '../exemptions/exemptions.ts';
+import type { NodeStacks } from '../trace/stacks.ts';
 import { defined } from '../util/defined.ts';
 import { boundedAnomalies, boundedText } from './bounded.ts';
 import type { StepControls } from './steps.ts';
@@ -46,6 +47,8 @@ export interface Anomaly {
   readonly signature?: string;
   /** The steps that bring it about, as lines for a person. The first line is their title. */
   readonly reproduction?: readonly string[];
+  /** For an outage or a hang in the simulator: the stacks of each node when it showed. */
+  readonly stacks?: readonly NodeStacks[];
   /** The number of the episode in which it happened, if the history was generated. `replay --episode` takes it. */
   readonly episode?: number;
   /** The file beside the history that has the data folder as the crash left it. */

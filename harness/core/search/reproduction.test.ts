@@ -12,6 +12,7 @@ test('an outage shows the nodes as they were at its end, with their logs as plai
       state: { role },
     })),
     events: [],
+    faults: [],
   } as unknown as History;
   const logs = [
     { node: 'n1', at: 55, text: '\u001b[2Jno votes' },

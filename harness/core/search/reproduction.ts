@@ -1,19 +1,12 @@
-/** Tells how a run with stored rounds came to a violation: its steps, and each node's state and last lines of log. */
-import { formatDuration, truncate, visible } from '../measure/format.ts';
-import { isOk } from '../measure/outcomes.ts';
-import type { History, Nanos, NodeId, Operation } from '../model/types.ts';
+/** A failure's story as lines of text, with each node's state and last lines of log. */
+import { counted, formatDuration, truncate, visible } from '../measure/format.ts';
+import type { History, Nanos, NodeId } from '../model/types.ts';
 import type { Anomaly } from '../model/verdict.ts';
 import type { LogLine } from '../trace/trace.ts';
-import { type Round, stepNote } from './round.ts';
+import { type PlayedRound, type StoryRound, storyOf } from './story.ts';
 
-export interface PlayedRound {
-  readonly number: number;
-  readonly from: Nanos;
-  readonly round: Round;
-}
-
-/** If more rounds than this began before the violation, only the round that most likely caused it is shown. */
-const maxRounds = 3;
+/** Of a longer story, only this many rounds are told at its start and at its end. */
+const roundsAtEachEnd = 2;
 const maxLogLines = 4;
 const maxLineLength = 240;
 const maxStateLength = 1000;
@@ -25,76 +18,34 @@ export function reproductionOf(
   anomaly: Anomaly,
   logs: readonly LogLine[],
 ): string[] {
-  const time = seenAt(history, anomaly);
-  const begun = played.filter(({ from }) => from <= time);
-  const suspectedAt = suspectTimeOf(history, anomaly);
-  const told = begun.length > maxRounds ? begun.filter(({ from }) => from <= suspectedAt).slice(-1) : begun;
-  const notes = history.events.filter(({ kind, name, at }) => kind === 'note' && name === stepNote && at <= time);
-  const steps = told.flatMap((one) => {
-    const end = begun[begun.indexOf(one) + 1]?.from ?? Number.POSITIVE_INFINITY;
-    const own = notes.filter(({ at }) => one.from <= at && at < end);
-    return [titleOf(one), ...own.map(({ at, data }, step) => stepLine(`${step + 1}.`, at, String(data)))];
-  });
+  const { at, rounds, remarks, aftermath } = storyOf(history, played, anomaly);
   return [
-    ...(steps.length > 0 ? steps : ['Before the first step:']),
-    ...(told.at(-1) === begun.at(-1)
-      ? []
-      : ['The write was made then. Nothing was read until the end, so a later round may have lost it.']),
-    stepLine('✕', time, [anomaly.because, ...laterReads(history, anomaly)].join(' ')),
-    ...nodeLines(history, time, logs),
+    ...(rounds.length > 0 ? linesOfRounds(rounds) : ['Before the first step:']),
+    stepLine('✕', at, [`The violation shows (${anomaly.name}).`, ...aftermath].join(' ')),
+    ...remarks,
+    ...nodeLines(history, at, logs),
   ].map(visible);
 }
 
-/** Finds a time in the round that most likely caused the violation. If a queue is read only at the end, that is the time of the lost write. */
-export function suspectTimeOf(history: History, anomaly: Anomaly): Nanos {
-  const { operations } = history;
-  const last = operations[anomaly.operations.at(-1) ?? -1];
-  const isReadOnlyAtEnd =
-    anomaly.name === 'lost-write' &&
-    last?.phase === 'final' &&
-    operations.find(({ action }) => action === last.action)?.phase === 'final';
-  return isReadOnlyAtEnd && anomaly.at !== undefined ? anomaly.at : seenAt(history, anomaly);
-}
-
-/** Finds when the violation showed. For a lost write, that is the read which missed it, and for an outage its last request. */
-export function seenAt({ operations, endedAt }: History, anomaly: Anomaly): Nanos {
-  const { at = endedAt, counterexample } = anomaly;
-  if (counterexample !== undefined) return at;
-  const proof = anomaly.operations.flatMap((index) => operations[index] ?? []);
-  const times = proof.map((one) => (isOk(one) ? (one.returnedAt ?? one.calledAt) : one.calledAt));
-  return times.reduce((latest, time) => Math.max(latest, time), at);
-}
-
-function titleOf({ number, round: { kind, rate, hooksEveryMs } }: PlayedRound): string {
-  const background = [
-    ...(rate > 0 ? [`up to ${Number(rate.toPrecision(2))} operations per second`] : []),
-    ...(hooksEveryMs === undefined ? [] : ['hooks']),
+function linesOfRounds(rounds: readonly StoryRound[]): string[] {
+  const middle = rounds.slice(roundsAtEachEnd, -roundsAtEachEnd);
+  if (middle.length <= 1) return rounds.flatMap(linesOfRound);
+  const steps = counted(middle.flatMap((round) => round.steps).length, 'step');
+  return [
+    ...rounds.slice(0, roundsAtEachEnd).flatMap(linesOfRound),
+    `Rounds ${middle[0]?.number} to ${middle.at(-1)?.number} have ${steps}, which are in the report.`,
+    ...rounds.slice(-roundsAtEachEnd).flatMap(linesOfRound),
   ];
-  return `The steps of round ${number} (${kind}), with ${background.join(' and ') || 'no load'} in the background:`;
 }
+
+const linesOfRound = ({ title, steps }: StoryRound): string[] => [
+  `${title}:`,
+  ...steps.map(({ number, at, text }) => stepLine(`${number}.`, at, text)),
+];
 
 const timeText = (at: Nanos): string => `${(at / 1e9).toFixed(3)} s`.padStart(9);
 
 const stepLine = (mark: string, at: Nanos, text: string): string => `${mark.padStart(4)} ${timeText(at)}  ${text}`;
-
-/** Says what the reads after a stale one returned, which tells a late value from a lost one. */
-function laterReads({ operations }: History, { name, at, operations: proof }: Anomaly): string[] {
-  const stale = proof.map((index) => operations[index]).find((one) => one?.returnedAt === at);
-  if (name !== 'stale-read' || stale === undefined || at === undefined) return [];
-  const outputOf = ({ completion }: Operation): string => JSON.stringify(completion.output ?? null);
-  const later = operations.filter((one) => one.key === stale.key && one.calledAt >= at && isOk(one));
-  const overwrite = later.findIndex(({ action }) => action !== stale.action);
-  const reads = overwrite < 0 ? later : later.slice(0, overwrite);
-  if (reads.length === 0) return [];
-  const other = reads.find((read) => outputOf(read) !== outputOf(stale));
-  if (other !== undefined)
-    return [
-      `After ${formatDuration(other.calledAt - at)}, a read at ${other.node} returned ${truncate(outputOf(other), 40)}.`,
-    ];
-  return [
-    `Every later read${overwrite < 0 ? '' : ' before the next write'} returned the same, so the write may be lost.`,
-  ];
-}
 
 /** Lists each node's state and last lines of log at a time, below a title. */
 export function nodeLines(history: History, time: Nanos, logs: readonly LogLine[]): string[] {
