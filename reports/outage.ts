@@ -2,7 +2,8 @@
 
 import type { History } from '../harness/core/model/types.ts';
 import type { Anomaly } from '../harness/core/model/verdict.ts';
-import { nodeLines, seenAt } from '../harness/core/search/reproduction.ts';
+import { seenAt } from '../harness/core/search/lead-up.ts';
+import { nodeLines } from '../harness/core/search/reproduction.ts';
 import { visible } from './text.ts';
 
 export const isOutage = ({ name }: Anomaly): boolean => name === 'unavailable' || name === 'no-recovery';

@@ -202,3 +202,20 @@ export function documentationText({ isBroken, quote, source }: Documentation): s
   const verdict = isBroken ? 'contradicts the documentation' : 'does not contradict the documentation';
   return `${verdict}${quote === undefined ? '' : `. ${quote}`} (${source})`;
 }
+
+/** Prints the label once, and wraps the text in a column beside it. */
+export function wrap(label: string, text: string, width: number): string[] {
+  const lines: string[] = [];
+  for (const paragraph of text.split('\n')) {
+    let line = '';
+    for (const word of paragraph.split(' ')) {
+      if (line !== '' && label.length + line.length + 1 + word.length > width) {
+        lines.push(line);
+        line = '';
+      }
+      line += line === '' ? word : ` ${word}`;
+    }
+    lines.push(line);
+  }
+  return lines.map((line, index) => (index === 0 ? label : ' '.repeat(label.length)) + line);
+}

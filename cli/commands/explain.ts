@@ -11,7 +11,7 @@ import { isPaired, type Test, testsOf } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { configFlags, shellWord } from '../../harness/core/util/shell.ts';
 import { allOrNothing, races } from '../../harness/points/flow-tests.ts';
-import { documentationText } from '../../reports/text.ts';
+import { documentationText, wrap } from '../../reports/text.ts';
 import { contracts } from '../../workloads/contracts/index.ts';
 import { testabilityOf } from '../../workloads/contracts/parts/testability.ts';
 import { fullCheckerName, isBuiltIn, type Kind, ownCheckerText, readReference } from '../help/reference.ts';
@@ -180,21 +180,4 @@ function testLines(
     `  run:      ${replay('--variant buggy')}`,
     `            ${replay('--variant fixed')}`,
   ];
-}
-
-/** Prints the label once, and wraps the text in a column beside it. */
-function wrap(label: string, text: string, width: number): string[] {
-  const lines: string[] = [];
-  for (const paragraph of text.split('\n')) {
-    let line = '';
-    for (const word of paragraph.split(' ')) {
-      if (line !== '' && label.length + line.length + 1 + word.length > width) {
-        lines.push(line);
-        line = '';
-      }
-      line += line === '' ? word : ` ${word}`;
-    }
-    lines.push(line);
-  }
-  return lines.map((line, index) => (index === 0 ? label : ' '.repeat(label.length)) + line);
 }

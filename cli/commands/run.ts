@@ -22,9 +22,15 @@ export async function runTests(context: Context, words: readonly string[], flags
   return run(context, filters, flags, projectWithSuite(context, project, filters, afterDashes, flags.compose));
 }
 
-function runFilters(context: Context, filters: readonly string[], flags: Flags): Promise<number> {
+async function runFilters(context: Context, filters: readonly string[], flags: Flags): Promise<number> {
   refuseCompose(flags.compose);
-  return run(context, filters, flags);
+  const files = filters.filter((word) => /\.ya?ml$/i.test(word));
+  if (files.length === 0) return run(context, filters, flags);
+  if (files.length < filters.length) {
+    const message = 'Steps files cannot be combined with targets or patterns, because each file names its own test.';
+    throw new HarnessError({ code: 'bad-usage', message, hint: 'Use one command for each.' });
+  }
+  return (await import('../steps-files.ts')).runStepsFiles(context, files, flags);
 }
 
 function flagAgainstCommand({ world, resume, bin }: Flags): string | undefined {

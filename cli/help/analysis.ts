@@ -70,7 +70,7 @@ export const debugCommands: Commands = {
       variant,
       option(
         '--limit <time>',
-        'Stop shrinking after this long (default: 10s, 1m for a service, 90s for a generated history)',
+        'Stop shrinking after this long (default: 10s, 1m for a service, 90s or more for a generated history)',
       ),
       option('--no-futures', 'Skip the search for when the failure became inevitable, as is always done for a service'),
       ...settings('out'),

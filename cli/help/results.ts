@@ -80,13 +80,13 @@ export const historyCommands: Commands = {
     load: async () => (await import('../commands/check.ts')).check,
   },
   convert: {
-    summary: 'Convert a history file to EDN or JSON lines',
+    summary: 'Convert a history file to EDN, JSON lines or a steps file',
     details: 'Reads any format that `pitchpole check` reads.',
     argument: ['<file>', 'The history file'],
     options: [
       option(
         '--to <format>',
-        "Write this format: edn (Jepsen's) or jsonl (pitchpole's). Required",
+        "Write this format: edn (Jepsen's), jsonl (pitchpole's) or steps (a failure's steps, for `run`). Required",
       ).makeOptionMandatory(),
       option('-o, --output <file>', 'Write to this file (default: standard output)'),
       format,
@@ -95,7 +95,10 @@ export const historyCommands: Commands = {
       option('--key <key>', 'Write only the operations on this key, for tools that check one object, such as Knossos'),
       config,
     ],
-    examples: ['pitchpole convert history.jsonl --to edn --output history.edn'],
+    examples: [
+      'pitchpole convert history.jsonl --to edn --output history.edn',
+      'pitchpole convert shrunk.jsonl --to steps --output stale-read.steps.yaml',
+    ],
     load: async () => (await import('../commands/convert.ts')).convert,
   },
 };

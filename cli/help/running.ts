@@ -21,6 +21,7 @@ const notInTest: readonly SettingName[] = [
   'grep',
   'scenario',
   'search',
+  'shrinkFor',
   'skipCoverage',
   'guided',
   'variant',
@@ -119,7 +120,7 @@ export const testCommands: Commands = {
       'With a command after `--`, it starts the Compose stack of this folder or the service of the config file, runs the command, and tests its requests for races and half-done work. Otherwise it runs the tests (patterns) of the services in the config file and of the built-in targets.',
     argument: [
       '[filter...]',
-      'Targets or patterns to run, `systems` for all real systems, `libraries` for all npm libraries, or `packages` for the npm packages that are installed on demand (default: all that run in the chosen world, except the libraries and packages)',
+      'Targets or patterns to run, steps files (`*.yaml`), `systems` for all real systems, `libraries` for all npm libraries, or `packages` for the npm packages that are installed on demand (default: all that run in the chosen world, except the libraries and packages)',
     ],
     options: [
       config,
@@ -134,6 +135,7 @@ export const testCommands: Commands = {
       'pitchpole run --budget 5m -- npm test',
       'pitchpole run kv --list',
       'pitchpole run kv/split-brain --seeds 10',
+      'pitchpole run stale-read.steps.yaml --seeds 50',
       'pitchpole run',
       'pitchpole run consensus --seeds 50',
       'pitchpole run consensus/split-brain -w docker',

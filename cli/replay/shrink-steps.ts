@@ -72,13 +72,12 @@ export async function shrinkSteps(context: Context, history: History, options: O
   const pool = createPool({ workers, registry: project.registry, registryUrl: project.url });
   const { result, paths } = await publish(context, request, async ({ store, signal }) => {
     signal.addEventListener('abort', () => void pool.close());
-    const own = { target, pattern, test, overrides, store, signal, searching };
+    const own = { target, pattern, test, overrides, store, signal, searching, shrinkFor: limit };
     const session = createSession(pool, { ...own, errors: [], mayRefuse: true, heartbeat() {} });
     const shrunk = await shrinkBySteps(session, history, {
       failure,
       name: 'shrunk',
       isThorough: true,
-      limitMs: limit && limit / 1e6,
     });
     overwrite(stderr, '');
     if (shrunk === undefined) throw noRecurrence(anomaly, signal);

@@ -34,11 +34,13 @@ export function testSubject(
   const needsOtherNodes = kind === 'contract' && nodes !== undefined && nodes !== target.defaultNodes;
   if (needsOtherNodes && target.withNodes === undefined) scopes.push('named-nodes');
   if (!pattern.controls?.some(isOpenEnded)) return { name: pattern.id, scopes };
-  if (search === undefined) return { name: pattern.id, scopes, alsoTakes: ['duration'] };
+  const playsRounds = world === 'sim' && pattern.controls.some(({ scenario }) => scenario.steps?.hasEpisodes);
+  const alsoTakes: SettingName[] = playsRounds ? ['duration', 'shrinkFor'] : ['duration'];
+  if (search === undefined) return { name: pattern.id, scopes, alsoTakes };
   return {
     name: pattern.id,
     scopes: [...scopes, 'search'],
-    alsoTakes: ['duration', 'search', 'keepGoing', 'skipCoverage'],
+    alsoTakes: [...alsoTakes, 'search', 'keepGoing', 'skipCoverage'],
   };
 }
 

@@ -60,6 +60,7 @@ export const restrictions: readonly Restriction[] = [
       'shard',
       'guided',
       'search',
+      'shrinkFor',
       'skipCoverage',
       'sabotage',
       'stopEarly',
@@ -85,6 +86,13 @@ export const restrictions: readonly Restriction[] = [
     refusesFlag: 'all',
     problem: (world) => `is for the simulator only: ${world} does not measure coverage`,
     hint: 'Remove it. For a built-in target, you can also add `-w sim`.',
+  },
+  {
+    settings: ['shrinkFor'],
+    notFor: ['docker', 'process'],
+    refusesFlag: 'all',
+    problem: (world) => `is for the simulator only: with ${world}, a search does not shrink`,
+    hint: 'Remove it, or add `-w sim`.',
   },
   {
     settings: programSettings,
@@ -133,6 +141,13 @@ export const restrictions: readonly Restriction[] = [
     refusesFlag: 'all',
     problem: () => 'does not apply: none of the chosen tests generates histories',
     hint: 'Remove it, or choose the pattern `generated`, which a service gets from `implements`, or from `clients` and `survives`. If `generated` is skipped, `--list` says what it needs.',
+  },
+  {
+    settings: ['shrinkFor'],
+    notFor: ['load', 'steps', 'contract', 'points'],
+    refusesFlag: 'all',
+    problem: () => 'does not apply: none of the chosen tests plays rounds of steps',
+    hint: 'Remove it, or choose the pattern `generated` of a cluster or a store.',
   },
   {
     settings: ['skipCoverage'],

@@ -169,9 +169,15 @@ const execution = inGroup('Execution', {
   search: optional({
     flags: '--search <time>',
     about:
-      'Search with the pattern `generated` for this much real time, such as 10m, on all cores. Shrinking a failure takes up to 90s more',
+      'Search with the pattern `generated` for this much real time, such as 10m, on all cores. Shrinking comes on top',
     read: read.duration,
     fallbackText: 'one run for each seed',
+  }),
+  shrinkFor: optional({
+    flags: '--shrink-for <time>',
+    about: 'In the simulator, shrink the steps of each failure of `generated` for at most this long. 0 turns that off',
+    read: read.durationOrZero,
+    fallbackText: 'the time of 12 trials, from 90s to 15m',
   }),
   skipCoverage: toggle(
     '--skip-coverage',

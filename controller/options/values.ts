@@ -52,6 +52,9 @@ export const duration: Reader<Nanos> = (text, name) => {
   throw badValue(text, name, 'a duration with a unit, such as 500ms, 30s or 2m');
 };
 
+export const durationOrZero: Reader<Nanos> = (text, name) =>
+  text === '0' || parseDuration(text) === 0 ? 0 : duration(text, name);
+
 /** Maelstrom's flags take durations without a unit. */
 const withDefaultUnit =
   (unit: 's' | 'ms'): Reader<Nanos> =>

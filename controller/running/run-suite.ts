@@ -139,6 +139,7 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
       repeat,
       stopAtFailure: settings.seeds === undefined && !hasKnownFailure,
       shrinkFirst: settings.bail,
+      shrinkFor: settings.shrinkFor,
       registry: project.registry,
       registryUrl: project.url,
       ...defined({ workers, shard, search, resume: stopped?.progress }),

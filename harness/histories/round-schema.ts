@@ -46,7 +46,7 @@ const move = variants<Move['do']>('do', {
   flood: { count },
   upgrade: { back: boolean },
   damage: { by: oneOf('bit-flip', 'cut-short', 'wipe') },
-  'crash-at-site': {},
+  'crash-at-site': { sites: optional(listOf(string)) },
   fault: { kind: string, choice: count },
 });
 

@@ -96,6 +96,7 @@ export function jobsOf(
     tries,
     overrides: withKnown(test, overrides, known),
     guided,
+    shrinkFor: options.shrinkFor,
     store,
     signal,
     errors: [],

@@ -2,7 +2,7 @@
 
 import type { Finding, KnownViolation, Shard } from '../core/model/finding.ts';
 import type { FailurePattern, Target } from '../core/model/target.ts';
-import type { WorldKind } from '../core/model/types.ts';
+import type { Nanos, WorldKind } from '../core/model/types.ts';
 import type { PointSelection } from '../core/test/points.ts';
 import type { RunStore } from '../histories/store.ts';
 import type { Registry } from '../run/registry.ts';
@@ -84,6 +84,8 @@ export interface SuiteOptions {
   readonly stopAtFailure?: boolean;
   /** Shrinks a service's failure before its other tests have begun, for a caller that stops at the first failure. Default: false. */
   readonly shrinkFirst?: boolean;
+  /** The time for shrinking each failure with stored rounds, which 0 turns off. Default: it follows the cost of a trial. */
+  readonly shrinkFor?: Nanos | undefined;
   /** How often each seed is run outside the simulator. Default: 1. */
   readonly repeat?: number;
   /** Runs only this shard (`merge.ts`). */

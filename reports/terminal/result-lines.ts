@@ -31,7 +31,8 @@ import {
   statusGlyph,
   statusLabel,
 } from '../status.ts';
-import { durationText, plural, visible } from '../text.ts';
+import { durationText, plural, visible, wrap } from '../text.ts';
+import { searchSummary } from './search-summary.ts';
 
 const labelWidth = Math.max(...displayStatuses.map((status) => statusLabel(status).length));
 
@@ -87,7 +88,7 @@ export function findingLine(finding: Finding, width: number, chalk: ChalkInstanc
 }
 
 /** One line for each scenario. What the details of the failure will explain is only named. */
-export function scenarioList(finding: Finding): readonly string[] {
+export function scenarioList(finding: Finding, isVerbose = false): readonly string[] {
   const decisive = needsAttention(displayStatus(finding)) ? decisiveTest(finding) : undefined;
   const shortText = ({ outcome, failure, shown, search }: TestResult): string | undefined => {
     if (search !== undefined && outcome !== 'PASS') return `${describeSearch(search)}.`;
@@ -96,11 +97,19 @@ export function scenarioList(finding: Finding): readonly string[] {
     const names = shown?.anomalies ?? [];
     return names.every((name) => decisive.shown?.anomalies.includes(name)) ? anomaliesTitle(names) : undefined;
   };
-  const lines = finding.tests.map(
-    (result) =>
-      `${outcomeGlyphs[result.outcome]} ${result.test.name}: ${visible(shortText(result) || testSentence(result))}`,
-  );
+  const lines = finding.tests.flatMap((result) => {
+    const label = `${outcomeGlyphs[result.outcome]} ${result.test.name}: `;
+    const [first, ...others] = searchSummary(result, isVerbose)?.map(visible) ?? [];
+    if (first === undefined) return `${label}${visible(shortText(result) || testSentence(result))}`;
+    return [`${label}${first}`, ...others.map((line) => `  ${line}`)].flatMap(wrapped);
+  });
   return [...lines, ...skippedLines(finding)];
+}
+
+/** With the indentation of a scenario, a line has at most 100 columns. */
+function wrapped(line: string): string[] {
+  const [label, text] = [line.slice(0, 2), line.slice(2)];
+  return wrap(label, text, 95);
 }
 
 /** One line for each reason to skip scenarios. There is none if the pattern's own line has the only reason. */

@@ -197,7 +197,7 @@ function printPattern(
   const shrunk = isExplained ? undefined : findingShrunk(finding);
   if (shrunk !== undefined) print(`     Shrunk to ${shrunk.size}.`);
   if (finding.accepted !== undefined) print(`     ${acceptedText(finding.accepted)}`);
-  const details = isOfContract ? scenarioList(finding) : measures(finding);
+  const details = isOfContract ? scenarioList(finding, verbose) : measures(finding);
   for (const line of [...(verbose ? skippedChecks(finding) : []), ...details]) print(`     ${line}`);
 }
 

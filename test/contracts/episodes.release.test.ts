@@ -25,6 +25,6 @@ it('names the rounds before the violation, and shrinks the run in the simulator'
     'run journal/generated --seed 1 --seeds 1 --duration 20s -j 0'.split(' '),
   );
   expect(code, out + err).toBe(1);
-  expect(out).toMatch(/The steps of round \d/);
+  expect(out).toMatch(/Round \d+ \(/);
   expect(out).toMatch(/shrunk +to \d/);
 });

@@ -92,11 +92,11 @@ describe.each(Object.keys(clients) as (keyof typeof clients)[])('the search with
 });
 
 it.each(['set', 'deliveries'] as const)(
-  'tells the round in which `%s` lost a value, and not the last',
+  'tells the rounds from the one in which `%s` lost a value',
   async (workload) => {
     const calm: Round = { ...roundOf([100, 'all', { do: 'silence' }]), ending: 'read' };
     const { verdicts } = await search(serviceOf(workload, 'takes-over'), playing(calm, longCut, calm, calm));
-    expect(stepsIn(verdicts)).toContain('The steps of round 2');
+    expect(stepsIn(verdicts)).toMatch(/Round 2 \(.*is cut off/s);
     expect(failedEpisodeOf(verdicts)).toBe(2);
   },
 );

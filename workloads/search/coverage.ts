@@ -8,18 +8,29 @@ import { type HookOutcome, hookFault, hookOutcomeNote } from '../../harness/core
 import type { Fault, NodeId } from '../../harness/core/model/types.ts';
 import type { SearchCoverage } from '../../harness/core/search/coverage.ts';
 import type { Move } from '../../harness/core/search/round.ts';
+import type { stepHeadings } from '../../harness/core/search/step-counts.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
 import type { Abilities } from './abilities.ts';
 import { describeNoFiles } from './moves/crash-sites.ts';
 import { reportsLeaders } from './play/leaders.ts';
 import type { Search } from './play/state.ts';
 
+type Heading =
+  | 'rounds'
+  | 'moves'
+  | 'triggers'
+  | 'audits'
+  | 'watches'
+  | 'upgrades'
+  | 'floods'
+  | (typeof stepHeadings)[keyof typeof stepHeadings];
+
 export class Tally {
   readonly counts: Record<string, Record<string, number>> = { rounds: {}, moves: {}, triggers: {}, audits: {} };
   /** The nodes that used to serve reads, but did not answer the last audit. */
   unanswered: readonly NodeId[] = [];
 
-  count(heading: 'rounds' | 'moves' | 'triggers' | 'audits' | 'watches' | 'upgrades' | 'floods', item: string): void {
+  count(heading: Heading, item: string): void {
     this.counts[heading] = { ...this.counts[heading], [item]: this.of(heading, item) + 1 };
   }
 

@@ -31,6 +31,7 @@ import { playRound } from './play/round.ts';
 import type { Search } from './play/state.ts';
 import { Watchers } from './play/watches.ts';
 import { type RoundSchedule, scheduleRounds } from './schedule.ts';
+import { refuseWrittenSteps } from './written-steps.ts';
 
 /** A run with fewer successful operations is inconclusive: it shows less than a scripted scenario does. */
 const minSuccesses = 100;
@@ -54,6 +55,7 @@ export async function runSearch(controls: SearchControls, described: Generation)
     allServeReads: false,
   };
   const abilities = abilitiesOf(controls, generation);
+  refuseWrittenSteps(controls.rounds ?? [], abilities);
   const schedule = scheduleRounds(controls, abilities);
   const stopWatching = replicas && (await watchLogs(search));
   if (replicas !== undefined) {

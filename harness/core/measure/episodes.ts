@@ -3,9 +3,9 @@
 import { hookFault } from '../model/steps.ts';
 import type { History, KnownViolation, Nanos, NodeEvent } from '../model/types.ts';
 import type { Anomaly, Verdict } from '../model/verdict.ts';
+import { type PlayedRound, suspectTimeOf } from '../search/lead-up.ts';
 import { reproductionOf } from '../search/reproduction.ts';
 import type { Round } from '../search/round.ts';
-import { type PlayedRound, suspectTimeOf } from '../search/story.ts';
 import { mostRelevant } from '../test/known.ts';
 import type { LogLine } from '../trace/trace.ts';
 import { faultStartText } from './fault-times.ts';

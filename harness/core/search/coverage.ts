@@ -43,15 +43,18 @@ export const missedGoals = ({ goals }: SearchCoverage): string[] => Object.keys(
 const maxItems = 40;
 
 /** "rounds: 3 of single faults; faults: 2 kill, 1 pause" */
-export function describeCoverage({ counts, remarks }: SearchCoverage): string {
-  const clauses = Object.entries(counts).flatMap(([heading, items]) => {
+export const describeCoverage = (coverage: SearchCoverage): string =>
+  [...describeCounts(coverage), ...coverage.remarks].join('; ');
+
+/** One clause for each heading. */
+export function describeCounts({ counts }: SearchCoverage): string[] {
+  return Object.entries(counts).flatMap(([heading, items]) => {
     const list = Object.entries(items).flatMap(([item, count]) => (count > 0 ? `${formatCount(count)} ${item}` : []));
     if (list.length > maxItems) list.splice(maxItems, list.length, `and ${formatCount(list.length - maxItems)} more`);
     const missing = Object.keys(items).filter((item) => items[item] === 0);
     if (missing.length > 0) list.push(`0 ${missing.join('/')}`);
     return list.length === 0 ? [] : `${heading}: ${list.join(', ')}`;
   });
-  return [...clauses, ...remarks].join('; ');
 }
 
 function merge<Value>(

@@ -1,11 +1,11 @@
-/** A failure's story as lines of text, with each node's state and last lines of log. */
+/** The lead-up to a failure as lines of text, with each node's state and last lines of log. */
 import { counted, formatDuration, truncate, visible } from '../measure/format.ts';
 import type { History, Nanos, NodeId } from '../model/types.ts';
 import type { Anomaly } from '../model/verdict.ts';
 import type { LogLine } from '../trace/trace.ts';
-import { type PlayedRound, type StoryRound, storyOf } from './story.ts';
+import { leadUpOf, type PlayedRound, type ToldRound } from './lead-up.ts';
 
-/** Of a longer story, only this many rounds are told at its start and at its end. */
+/** Of a longer lead-up, only this many rounds are told at its start and at its end. */
 const roundsAtEachEnd = 2;
 const maxLogLines = 4;
 const maxLineLength = 240;
@@ -18,7 +18,7 @@ export function reproductionOf(
   anomaly: Anomaly,
   logs: readonly LogLine[],
 ): string[] {
-  const { at, rounds, remarks, aftermath } = storyOf(history, played, anomaly);
+  const { at, rounds, remarks, aftermath } = leadUpOf(history, played, anomaly);
   return [
     ...(rounds.length > 0 ? linesOfRounds(rounds) : ['Before the first step:']),
     stepLine('✕', at, [`The violation shows (${anomaly.name}).`, ...aftermath].join(' ')),
@@ -27,7 +27,7 @@ export function reproductionOf(
   ].map(visible);
 }
 
-function linesOfRounds(rounds: readonly StoryRound[]): string[] {
+function linesOfRounds(rounds: readonly ToldRound[]): string[] {
   const middle = rounds.slice(roundsAtEachEnd, -roundsAtEachEnd);
   if (middle.length <= 1) return rounds.flatMap(linesOfRound);
   const steps = counted(middle.flatMap((round) => round.steps).length, 'step');
@@ -38,7 +38,7 @@ function linesOfRounds(rounds: readonly StoryRound[]): string[] {
   ];
 }
 
-const linesOfRound = ({ title, steps }: StoryRound): string[] => [
+const linesOfRound = ({ title, steps }: ToldRound): string[] => [
   `${title}:`,
   ...steps.map(({ number, at, text }) => stepLine(`${number}.`, at, text)),
 ];

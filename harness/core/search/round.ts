@@ -33,6 +33,8 @@ export type Step = {
   readonly delayMs: number;
   readonly role: Role;
   readonly move: Move;
+  /** Its place in a steps file. Absent if it was drawn. */
+  readonly source?: { readonly file: string; readonly line: number };
 };
 
 /** What a step waits for. If it does not come soon, the move is made anyway. `nth` counts from 1. */
@@ -103,8 +105,8 @@ export type Move =
   | { readonly do: 'upgrade'; readonly back: boolean }
   /** The node is stopped, its files are damaged or erased, and it gets time to catch up. */
   | { readonly do: 'damage'; readonly by: string }
-  /** A node is held before the least-tried of its file operations, crashed, and started again. */
-  | { readonly do: 'crash-at-site' }
+  /** A node is held before the least-tried of its file operations, or of these `sites`, crashed, and started again. */
+  | { readonly do: 'crash-at-site'; readonly sites?: readonly string[] }
   /** One of the contract's own faults of this kind, which chooses its nodes. `choice` counts from 0. */
   | { readonly do: 'fault'; readonly kind: string; readonly choice: number };
 

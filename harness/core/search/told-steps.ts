@@ -1,5 +1,9 @@
 /** What a run with stored rounds did, as numbered sentences. The numbers run through the whole history, so `inspect --at` can take one. */
-import type { History, Nanos } from '../model/types.ts';
+import { injectedFaults } from '../measure/phases.ts';
+import { milliseconds } from '../model/define.ts';
+import { hookFault } from '../model/steps.ts';
+import type { Fault, History, Nanos, NodeEvent } from '../model/types.ts';
+import { groupsOf } from '../util/groups.ts';
 import { stepNote } from './round.ts';
 
 export interface ToldStep {
@@ -9,8 +13,32 @@ export interface ToldStep {
   readonly text: string;
 }
 
-export function toldSteps({ events }: History): ToldStep[] {
-  return events
-    .filter(({ kind, name }) => kind === 'note' && name === stepNote)
-    .map(({ at, data }, index) => ({ number: index + 1, at, text: String(data) }));
+/** Only steps call these, although often some time after their sentence. */
+const hooksOfMembers = ['leave', 'addLearner', 'join'];
+/** On containers, a step calls its hook this soon after its sentence. */
+const callDelay = milliseconds(5);
+
+/** The hooks that were called in the background between two steps count as a step too, since a failure may need them. */
+export function toldSteps(history: History): ToldStep[] {
+  const notes = history.events.filter(({ kind, name }) => kind === 'note' && name === stepNote);
+  const written = notes.map(({ at, data }) => ({ at, text: String(data) }));
+  const inBackground = injectedFaults(history).filter((fault) => isHookInBackground(fault, notes));
+  const stretches = groupsOf(inBackground, ({ from }) => String(notes.findLastIndex(({ at }) => at <= from)));
+  const ofHooks = stretches.map((calls) => ({ at: calls[0].from, text: describeCalls(calls) }));
+  return [...written, ...ofHooks].sort((a, b) => a.at - b.at).map((step, index) => ({ number: index + 1, ...step }));
+}
+
+function isHookInBackground({ nemesis, options, from }: Fault, notes: readonly NodeEvent[]): boolean {
+  const action = String(options.action);
+  if (nemesis !== hookFault || hooksOfMembers.includes(action)) return false;
+  const words = action === 'transfer' ? 'hand over' : `\`${action}\``;
+  return !notes.some(({ at, data }) => at <= from && from <= at + callDelay && String(data).includes(words));
+}
+
+function describeCalls(calls: readonly Fault[]): string {
+  const clauses = groupsOf(calls, ({ options }) => String(options.action)).map((same) => {
+    const nodes = [...new Set(same.flatMap((call) => call.nodes))].sort().join(', ');
+    return `\`${same[0].options.action}\` is called${same.length > 1 ? ` ${same.length} times` : ''} at ${nodes}`;
+  });
+  return `In the background, ${clauses.join(', and ')}.`;
 }

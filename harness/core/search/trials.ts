@@ -5,6 +5,7 @@ import type { Nanos } from '../model/types.ts';
 import type { Concern } from '../test/outcome.ts';
 import { defined } from '../util/defined.ts';
 import { addCoverage, describeCoverage, missedGoals, type SearchCoverage } from './coverage.ts';
+import { concernsOfSteps, describeStepCounts } from './step-counts.ts';
 
 /** The totals of any number of trials. Nothing is kept per trial, so a long search needs no more memory. */
 export interface TrialTotals {
@@ -72,7 +73,8 @@ export function concernsOfSearch(search: SearchTotals): Concern[] {
   const missed =
     storedNemeses?.filter((name) => !nemeses.includes(name)).map((name) => `${name} was never injected`) ??
     missedGoals(coverage);
-  return [...missed, ...untested, ...caveats].map((because) => ({ kind: 'not-tried', because }));
+  const gaps = [...missed, ...untested, ...caveats].map((because): Concern => ({ kind: 'not-tried', because }));
+  return [...concernsOfSteps(coverage), ...gaps];
 }
 
 /** No trial is outvoted: one without a verdict may have met the only bug. */
@@ -89,14 +91,19 @@ function whyNoEvidence(search: SearchTotals): string | undefined {
   return successes < share * attempts ? `${total} (minimum: ${percent(share)} of ${formatCount(attempts)})` : undefined;
 }
 
-const inconclusiveText = ({ inconclusive, trials, whyInconclusive }: TrialTotals): string =>
+export const inconclusiveText = ({ inconclusive, trials, whyInconclusive }: TrialTotals): string =>
   `${formatCount(inconclusive)} of ${counted(trials, 'trial')} had no verdict (first: ${whyInconclusive})`;
+
+/** "0 of 310 trials failed in 3 min" */
+export const describeTrials = ({ failed, trials, milliseconds }: SearchTotals): string =>
+  `${formatCount(failed)} of ${counted(trials, 'trial')} failed in ${formatDuration(milliseconds * 1e6)}`;
 
 /** "0 of 310 trials failed in 3 min; rounds: …" */
 export function describeSearch(search: SearchTotals): string {
-  const { failed, trials, inconclusive, milliseconds, coverage } = search;
+  const { inconclusive, coverage } = search;
   const clauses = [
-    `${formatCount(failed)} of ${counted(trials, 'trial')} failed in ${formatDuration(milliseconds * 1e6)}`,
+    describeTrials(search),
+    ...describeStepCounts(coverage),
     inconclusive > 0 ? inconclusiveText(search) : '',
     describeCoverage(coverage),
   ];

@@ -85,6 +85,8 @@ function outcomesIn(history: History): Outcome[] {
   }));
 }
 
+export const assertionsHeading = 'trials that reached an assertion';
+
 /** Counts each assertion once if the trial has met it. One that no trial meets makes the search partial. */
 export function coverageOfAssertions(history: History): SearchCoverage {
   const outcomes = outcomesIn(history);
@@ -93,7 +95,7 @@ export function coverageOfAssertions(history: History): SearchCoverage {
     .map(({ name, goal, isMet, isBroken }) => [`the assertion ${name} was never ${goal}`, isMet || isBroken]);
   const counts = Object.fromEntries(outcomes.filter(({ isMet }) => isMet).map(({ name }) => [name, 1]));
   return {
-    counts: outcomes.length === 0 ? {} : { 'trials that reached an assertion': counts },
+    counts: outcomes.length === 0 ? {} : { [assertionsHeading]: counts },
     goals: Object.fromEntries(goals),
     remarks: [],
   };

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { linesOf } from '../../core/history/history.ts';
 import type { RunResult, ShrunkRun } from '../../core/model/finding.ts';
 import { isSystem } from '../../core/model/target-kinds.ts';
+import type { Nanos } from '../../core/model/types.ts';
 import { defined } from '../../core/util/defined.ts';
 import { assert, HarnessError, messageWithHint } from '../../core/util/errors.ts';
 import { seedText } from '../../core/util/random.ts';
@@ -39,6 +40,8 @@ export interface SimOptions extends ExamineOptions {
   readonly isFirst: boolean;
   /** Mutates the schedules of runs that reach new paths (`corpus.ts`). */
   readonly guided: boolean;
+  /** See `SuiteOptions`. */
+  readonly shrinkFor?: Nanos | undefined;
   /** The progress so far, which an interrupted suite may have left. */
   progress(): TestProgress;
   /** Called after each batch. */
@@ -51,7 +54,7 @@ export interface SimOptions extends ExamineOptions {
 
 /** What is needed to perform and store runs, even outside a suite. */
 export type TaskOptions = NamedTest &
-  Pick<SimOptions, 'overrides' | 'store' | 'signal' | 'errors' | 'mayRefuse' | 'heartbeat' | 'searching'>;
+  Pick<SimOptions, 'overrides' | 'store' | 'signal' | 'errors' | 'mayRefuse' | 'heartbeat' | 'searching' | 'shrinkFor'>;
 
 /** The state that the steps of one test share. */
 export interface Session<Options extends TaskOptions = SimOptions> {

@@ -17,20 +17,26 @@ interface Request {
   /** The last part of the file name. */
   readonly name: string;
   readonly isThorough: boolean;
-  readonly limitMs?: number | undefined;
+  /** How long the failing trial took. Default: as long as the first candidate. */
+  readonly trialMs?: number | undefined;
 }
 
-const defaultLimitMs = 90_000;
+/** Each worker gets the time for this many trials, within these bounds. */
+const defaultLimit = { trials: 12, leastMs: 90_000, mostMs: 900_000 };
+
+const defaultLimitMs = (trialMs: number): number =>
+  Math.min(defaultLimit.mostMs, Math.max(defaultLimit.leastMs, defaultLimit.trials * trialMs));
 
 /** Returns the smallest failing run, or undefined if the history has no rounds that fail again. An interruption keeps the smallest run so far. */
 export async function shrinkBySteps(
   session: Session<TaskOptions>,
   history: History,
-  { failure, name, isThorough, limitMs = defaultLimitMs }: Request,
+  { failure, name, isThorough, trialMs }: Request,
 ): Promise<ShrunkRun | undefined> {
   const stored = storedRoundsOf(history);
-  if (stored === undefined) return undefined;
   const { pool, base, options } = session;
+  const { shrinkFor } = options;
+  if (stored === undefined || shrinkFor === 0) return undefined;
   const { nodes, set, known } = options.overrides;
   const playing = (rounds: readonly Round[]): Overrides => ({
     ...defined({ nodes, set, known, tried: history.header.changed?.tried }),
@@ -40,12 +46,17 @@ export async function shrinkBySteps(
   });
   const startedAt = performance.now();
   const elapsedMs = (): number => Math.round(performance.now() - startedAt);
-  const leftMs = (): number => Math.max(0, Math.round(limitMs) - elapsedMs());
+  let costMs = trialMs;
+  function leftMs(): number {
+    const limit = shrinkFor === undefined ? defaultLimitMs(costMs ?? Number.POSITIVE_INFINITY) : shrinkFor / 1e6;
+    return Math.max(0, Math.round(limit) - elapsedMs());
+  }
 
   async function play(rounds: readonly Round[], seed: number): Promise<(Failing & { run: RunResult }) | undefined> {
     const task = { ...base, overrides: playing(rounds), seed, limitMs: leftMs() };
     // The failure is established, so a candidate that aborts is dropped without an error.
     const result = await pool.run({ kind: 'trial', ...task }).catch(() => undefined);
+    costMs ??= elapsedMs();
     if (result?.kind !== 'trial') return undefined;
     const { run } = result;
     // A run that was stopped cannot be recorded.

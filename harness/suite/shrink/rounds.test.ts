@@ -58,6 +58,20 @@ test('a failure that recurs with one timing in four still becomes short', async 
   expect(smallest?.operations).toBeLessThanOrEqual(50);
 });
 
+test('the end is cut in a few runs, even if the failure needs every earlier step and its one timing', async () => {
+  const needed = streamsIn(original.rounds).slice(0, 13);
+  const seeds: number[] = [];
+  const { smallest } = await shrinkRounds(original, {
+    ...needing(needed, 1),
+    hasTime: () => seeds.length < 8,
+    async play(rounds, seed) {
+      seeds.push(seed);
+      return needing(needed, Number(seed === original.seed)).play(rounds, seed);
+    },
+  });
+  expect(streamsIn(smallest?.rounds)).toEqual(needed);
+});
+
 test('held messages become a plain cut, if that fails with fewer operations', async () => {
   const rounds: Round[] = [{ ...roundOf(1), steps: [{ ...stepOf(1), move: { do: 'hold' } }] }];
   const { smallest } = await shrinkRounds({ ...original, rounds }, needing([1], 1));

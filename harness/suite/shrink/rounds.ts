@@ -1,10 +1,11 @@
 /**
- * Shrinks the rounds of a failure. Any edit changes all later timings, so a candidate that passes proves little. Each
- * edit therefore has a risk: the probability that it removes something that the failure needs. The risk grows with each
+ * Shrinks the rounds of a failure. The end is cut first. Any other edit changes all later timings, so a candidate that passes proves
+ * little. Each edit therefore has a risk: the probability that it removes something that the failure needs. The risk grows with each
  * passing candidate that has the edit. The next candidate makes the edits with the highest expected gain.
  */
 import type { Round } from '../../core/search/round.ts';
 import { seedOf } from '../../run/run-config.ts';
+import { cutEnd } from './cut-end.ts';
 import {
   applyEdits,
   countSteps,
@@ -93,6 +94,14 @@ export async function shrinkRounds<Found extends Failing>(
     // Another worker was faster, so these edits are made again on its result.
     else if (best !== base) for (const { name, risk } of edits) risks.set(name, risk / 2);
   }
+
+  function playOnSameSeed(rounds: readonly Round[]): Promise<Found | undefined> {
+    runs++;
+    tried.add(JSON.stringify(rounds));
+    return play(rounds, original.seed);
+  }
+  progress(original);
+  smallest = await cutEnd(original.rounds, { width, hasTime, play: playOnSameSeed });
 
   const running = new Set<Promise<void>>();
   while (hasTime()) {

@@ -29,7 +29,7 @@ const overtimeMs = 5000;
 /** @param watchesCode whether to find out which functions the trials reach */
 export function simulatedTrials(pool: Pool, options: SimOptions, watchesCode = false): TrialRunner {
   const session = createSession(pool, options);
-  const failedTrials = new Map<number, Trial>();
+  const failedTrials = new Map<number, Trial & { readonly effort?: Effort }>();
   const { overrides } = options;
   const drawsRounds = overrides.isTrial === true && (overrides.rounds ?? overrides.duration) === undefined;
   /** What the earlier trials have decided about each one that is running or kept, by its seed. */
@@ -80,6 +80,7 @@ export function simulatedTrials(pool: Pool, options: SimOptions, watchesCode = f
         failure: { anomaly, ...defined({ signature }) },
         name,
         isThorough: true,
+        trialMs: failedTrials.get(seed)?.effort?.cpuMs,
       });
     },
   };

@@ -58,6 +58,7 @@ export const values: Readonly<Record<Exclude<SettingName, 'world'>, string | tru
   seed: '1',
   seeds: '2',
   search: '1s',
+  shrinkFor: '1s',
   skipCoverage: true,
   guided: true,
   sabotage: true,

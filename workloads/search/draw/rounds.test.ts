@@ -1,56 +1,11 @@
 import { expect, it } from 'vitest';
+import type { Round } from '#harness/core/search/round';
 import { createRandom } from '#harness/core/util/random';
 import { problemOf } from '#harness/histories/line-schema';
 import type { Abilities } from '../abilities.ts';
+import { refuseWrittenSteps } from '../written-steps.ts';
+import { fewAbilities as least, allAbilities as most } from './abilities.fixture.ts';
 import { drawRounds, drawTrial } from './rounds.ts';
-
-const least: Abilities = {
-  reactsWithinMs: 1000,
-  rate: 100,
-  hasBackgroundHooks: false,
-  triggers: ['time', 'acknowledgement'],
-  moves: ['leave', 'return', 'slow', 'send', 'silence'],
-  faults: [],
-  hasLastingFaults: false,
-  needsSingleFaults: false,
-  hasBackends: false,
-  isReplicated: true,
-  electsLeader: false,
-  crashes: [],
-  damages: [],
-  upgradedNodes: 0,
-  toleratesRollback: false,
-  stoppedNodes: 0,
-  tried: {},
-  hooks: [],
-};
-const most: Abilities = {
-  ...least,
-  hasBackgroundHooks: true,
-  triggers: [...least.triggers, 'leader', 'file', 'line', 'message'],
-  moves: [
-    ...least.moves,
-    'restart',
-    'restart-without',
-    'cut',
-    'hold',
-    'stall',
-    'hook',
-    'change-members',
-    'damage',
-    'crash-at-site',
-    'fault',
-    'roll',
-    'hang-disk',
-    'flood',
-  ],
-  faults: [{ kind: 'kill', choice: 0, restarts: true }],
-  electsLeader: true,
-  crashes: ['kill', 'power'],
-  damages: ['wipe'],
-  stoppedNodes: 3,
-  hooks: ['snapshot'],
-};
 
 const trialsOf = (abilities: Abilities) =>
   Array.from({ length: 500 }, (_, seed) => drawTrial(abilities, createRandom(seed), 1000));
@@ -68,6 +23,18 @@ it.each([
   const stops = abilities.stoppedNodes > 0 ? ['stop'] : [];
   expect(new Set(nemeses)).toEqual(
     new Set(['partition', 'pause', ...stops, ...abilities.crashes, ...abilities.damages]),
+  );
+});
+
+it.each([least, most])('draws no step that would be refused in a steps file', (abilities) => {
+  const written = (rounds: Round[]): Round[] =>
+    rounds.map((round) => ({
+      ...round,
+      steps: round.steps.map((step) => ({ ...step, source: { file: 'f', line: 1 } })),
+    }));
+  expect(() => refuseWrittenSteps(written(trialsOf(abilities).flat()), abilities)).not.toThrow();
+  expect(() => refuseWrittenSteps(written(trialsOf(most).flat()), { ...most, crashes: ['kill'] })).toThrow(
+    'f:1: the service does not promise to survive `power`.',
   );
 });
 

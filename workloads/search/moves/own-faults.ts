@@ -26,7 +26,11 @@ export async function injectOwnFault(
   await search.sleep(length);
 }
 
-export async function crashAtNextSite({ search, tell }: MoveContext): Promise<void> {
+export async function crashAtNextSite(
+  { search, tell }: MoveContext,
+  { sites }: MoveOf<'crash-at-site'>,
+): Promise<void> {
+  search.sites.ledger.only = sites;
   if (whyNoCrashSite(search, search.sites) !== undefined) return;
   await crashAtSite(search.sites, {
     ...search,

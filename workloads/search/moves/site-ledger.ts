@@ -32,6 +32,8 @@ const rotation = 8;
 const attemptsAt = ({ crashes, misses, earlier }: Entry): number => crashes + misses + earlier;
 
 export class SiteLedger {
+  /** The names of the sites that may be chosen now. Default: all. */
+  only: readonly string[] | undefined;
   readonly #entries = new Map<string, Entry>();
   /** By the site's name, over all activities. The sites that only one activity has are thus the rarer ones. */
   readonly #calls = new Map<string, number>();
@@ -129,7 +131,9 @@ export class SiteLedger {
   }
 
   #entriesOf({ target, activity }: Situation): Entry[] {
-    return this.#entriesAt(target).filter((entry) => entry.activity === activity);
+    return this.#entriesAt(target).filter(
+      (entry) => entry.activity === activity && this.only?.includes(entry.name) !== false,
+    );
   }
 
   /** Targets that have a site in common run the same program, so each may reach the sites of the other. */

@@ -4,6 +4,7 @@ import { formatDuration } from '#harness/core/measure/format';
 import { milliseconds } from '#harness/core/model/define';
 import type { Nanos } from '#harness/core/model/types';
 import { type Round, type Step, stepNote } from '#harness/core/search/round';
+import { stepHeadings } from '#harness/core/search/step-counts';
 import { createRandom } from '#harness/core/util/random';
 import { damage } from '../moves/damage.ts';
 import { flood } from '../moves/flood.ts';
@@ -79,7 +80,21 @@ async function playStep(round: RoundState, step: Step): Promise<boolean> {
     if (!isMade) search.tally.count('moves', move.do);
     isMade = true;
   }
+  const faultsBefore = step.source && search.soFar().faults.length;
   await makeMove({ round, search, step, random, nodes, tell });
+  if (step.source !== undefined) {
+    const line = `line ${step.source.line}`;
+    search.tally.count(stepHeadings.begun, line);
+    if (trigger.on !== 'time' && firing === undefined) search.tally.count(stepHeadings.unfired, line);
+    // If no crash site comes, a node is only killed.
+    const hasMissedSite =
+      move.do === 'crash-at-site' &&
+      !search
+        .soFar()
+        .faults.slice(faultsBefore)
+        .some(({ trap }) => trap?.site);
+    if (!isMade || hasMissedSite) search.tally.count(stepHeadings.unmade, line);
+  }
   if (isMade) round.lastMoveAt = search.now();
   if (role !== 'all') round.lastNodes = nodes;
   return isMade;
@@ -131,7 +146,7 @@ async function makeMove(context: MoveContext): Promise<void> {
     case 'damage':
       return damage(context, move);
     case 'crash-at-site':
-      return crashAtNextSite(context);
+      return crashAtNextSite(context, move);
     case 'fault':
       return injectOwnFault(context, move);
   }

@@ -1,4 +1,4 @@
-/** The steps that led to a violation in a run with stored rounds. The terminal and the report both tell this story. */
+/** The steps that led to a violation in a run with stored rounds. The terminal and the report both tell them. */
 import { formatDuration, truncate } from '../measure/format.ts';
 import { isOk } from '../measure/outcomes.ts';
 import { injectedFaults } from '../measure/phases.ts';
@@ -14,18 +14,18 @@ export interface PlayedRound {
   readonly round: Round;
 }
 
-export interface Story {
+export interface LeadUp {
   /** When the violation showed. */
   readonly at: Nanos;
   /** From the round with the first operation of the evidence to that of the violation. */
-  readonly rounds: readonly StoryRound[];
-  /** Sentences about the whole story, such as that it needs no fault. */
+  readonly rounds: readonly ToldRound[];
+  /** Sentences about all of it, such as that it needs no fault. */
   readonly remarks: readonly string[];
   /** What the reads after the violation have shown. Usually empty. */
   readonly aftermath: readonly string[];
 }
 
-export interface StoryRound {
+export interface ToldRound {
   readonly number: number;
   readonly from: Nanos;
   /** "Round 2 (mixed faults), with no load" */
@@ -36,7 +36,7 @@ export interface StoryRound {
 /** A run with no more rounds than this is told whole. */
 const fewRounds = 3;
 
-export function storyOf(history: History, played: readonly PlayedRound[], anomaly: Anomaly): Story {
+export function leadUpOf(history: History, played: readonly PlayedRound[], anomaly: Anomaly): LeadUp {
   const at = seenAt(history, anomaly);
   const begun = played.filter(({ from }) => from <= at);
   const isToldWhole = begun.length <= fewRounds || history.header.changed?.isShrunk === true;

@@ -1,0 +1,102 @@
+/** Reads a steps file. Each refusal names its line. */
+import { isNode, LineCounter, parseDocument } from 'yaml';
+import { z } from 'zod';
+import type { Changes } from '../../harness/core/model/types.ts';
+import type { Move, Round, Step, Trigger } from '../../harness/core/search/round.ts';
+import { defined } from '../../harness/core/util/defined.ts';
+import { HarnessError } from '../../harness/core/util/errors.ts';
+import { suggestion } from '../options/values.ts';
+import { fileSchema, moves, stepSchema, triggers } from './schema.ts';
+
+export interface StepsFile extends Pick<Changes, 'nodes' | 'set'> {
+  /** The ID of a pattern, such as `kv/generated`. */
+  readonly test: string;
+  /** The first seed. */
+  readonly seed?: number;
+  readonly rounds: readonly Round[];
+}
+
+type Path = readonly PropertyKey[];
+
+interface Source {
+  readonly file: string;
+  /** The line of the value, or of the nearest one around it. */
+  lineOf(path: Path): number;
+}
+
+/** @throws HarnessError if the text is no steps file */
+export function parseSteps(text: string, file: string): StepsFile {
+  const lineCounter = new LineCounter();
+  const document = parseDocument(text, { lineCounter, prettyErrors: false });
+  const [error] = document.errors;
+  if (error !== undefined) {
+    const { line } = lineCounter.linePos(error.pos[0]);
+    throw refusal(file, line, `this is not valid YAML (${error.message})`, 'Correct that line.');
+  }
+  function lineOf(path: Path): number {
+    const node = document.getIn(path, true);
+    if (isNode(node) && node.range) return lineCounter.linePos(node.range[0]).line;
+    return path.length === 0 ? 1 : lineOf(path.slice(0, -1));
+  }
+  const source: Source = { file, lineOf };
+  const { test, rounds, ...options } = check(fileSchema, contentOf(document, file), [], source);
+  return {
+    test,
+    ...defined(options),
+    rounds: rounds.map(({ steps, stream, hooksEveryMs, ...round }, index) => ({
+      ...round,
+      ...defined({ hooksEveryMs }),
+      stream: stream ?? index,
+      steps: steps.map((step, position) => stepOf(step, ['rounds', index, 'steps', position], source)),
+    })),
+  };
+}
+
+function contentOf(document: { toJS(): unknown }, file: string): unknown {
+  try {
+    return document.toJS();
+  } catch (error) {
+    throw refusal(file, 1, `this is not valid YAML (${(error as Error).message})`, 'Correct its aliases.');
+  }
+}
+
+function stepOf(given: object, path: Path, source: Source): Step {
+  const { trigger, delayMs, role, move, stream } = check(stepSchema, given, path, source);
+  check(stepSchema.extend({ ...triggers[trigger], ...moves[move] }).strict(), given, path, source);
+  const line = source.lineOf(path);
+  return {
+    stream: stream ?? Number(path.at(-1)),
+    trigger: { on: trigger, ...z.object(triggers[trigger]).parse(given) } as Trigger,
+    delayMs,
+    role: role ?? (move === 'return' ? 'all' : 'any'),
+    move: { do: move, ...z.object(moves[move]).parse(given) } as Move,
+    source: { file: source.file, line },
+  };
+}
+
+function check<Schema extends z.ZodType>(schema: Schema, value: unknown, at: Path, source: Source): z.output<Schema> {
+  const result = schema.safeParse(value, { reportInput: true });
+  if (result.success) return result.data;
+  const { issues } = result.error;
+  // A misspelled field is also a missing one.
+  const issue = issues.find(({ code }) => code === 'unrecognized_keys') ?? (issues[0] as z.core.$ZodIssue);
+  const path = [...at, ...issue.path, ...(issue.code === 'unrecognized_keys' ? issue.keys.slice(0, 1) : [])];
+  const [problem, hint] = describe(issue, String(path.findLast((key) => typeof key === 'string') ?? ''));
+  throw refusal(source.file, source.lineOf(path), problem, hint);
+}
+
+const manual = 'See docs/reference/steps-files.md in the package.';
+
+function describe(issue: z.core.$ZodIssue, field: string): [problem: string, hint: string] {
+  if (issue.code === 'unrecognized_keys') return [`\`${field}\` is no field here`, `Remove or correct it. ${manual}`];
+  if (field === '') return ['this is no steps file', `Give it the fields \`test\` and \`rounds\`. ${manual}`];
+  const choices = issue.code === 'invalid_value' ? issue.values.map(String) : [];
+  const expected = choices.length > 0 ? `Give one of ${choices.join(', ')}.` : `${issue.message}.`;
+  if (issue.input === undefined)
+    return [`\`${field}\` is missing`, choices.length > 0 ? expected : `Add it. ${manual}`];
+  const text = typeof issue.input === 'string' ? issue.input : JSON.stringify(issue.input);
+  return [`\`${field}\` does not take \`${text}\``, `${suggestion(text, choices, '')} ${expected}`.trim()];
+}
+
+const refusal = (file: string, line: number, problem: string, hint: string): HarnessError =>
+  new HarnessError({ code: 'bad-usage', message: `${file}:${line}: ${problem}.`, hint });

@@ -1,0 +1,55 @@
+import { expect, test } from 'vitest';
+import { fault, historyOf, note, ok } from '#checkers/lib/history.fixture';
+import { milliseconds } from '../model/define.ts';
+import type { Fault } from '../model/types.ts';
+import { leadUpOf, type PlayedRound } from './lead-up.ts';
+import { reproductionOf } from './reproduction.ts';
+
+/** A round of 100 ms each, with a step at its start. */
+const played: PlayedRound[] = Array.from({ length: 12 }, (_, index) => ({
+  number: index + 1,
+  from: milliseconds(100 * index),
+  round: { kind: 'mixed faults', stream: 0, rate: 0, steps: [], ending: 'read' },
+}));
+
+/** A write in round 3 is missed by a read at this time. */
+function lossAt(readAt: number, faults: Fault[], firstStep = 'Now a step.') {
+  const history = historyOf({
+    operations: [ok('write', 1, null, 210, 211), ok('read', null, null, readAt, readAt + 1)],
+    events: played.map((_, index) => note('?', 'step', index === 2 ? firstStep : 'Now a step.', 100 * index)),
+    faults,
+  });
+  return [history, played, { name: 'lost-write', because: '', operations: [0, 1], at: milliseconds(210) }] as const;
+}
+
+const kill = fault('kill', ['n1'], 300, 310);
+const hook = (action: string, node: string, at: number) => fault('hook', [node], at, at + 1, { options: { action } });
+
+test('the lead-up runs from the round of the first operation of its evidence to the violation', () => {
+  const { rounds, remarks } = leadUpOf(...lossAt(450, [kill]));
+  expect(rounds.map(({ number, steps }) => [number, steps.map((step) => step.number)])).toEqual([
+    [3, [3]],
+    [4, [4]],
+    [5, [5]],
+  ]);
+  expect(remarks).toEqual([]);
+});
+
+test('hooks in the background are a step, and one that a step has called is not told again', () => {
+  const hooks = [hook('snapshot', 'n1', 200), hook('snapshot', 'n2', 220), hook('snapshot', 'n1', 230)];
+  const { rounds } = leadUpOf(...lossAt(450, [kill, ...hooks], 'Now `snapshot` is called at n1.'));
+  expect(rounds[0]?.steps.map(({ text }) => text)).toEqual([
+    'Now `snapshot` is called at n1.',
+    'In the background, `snapshot` is called 2 times at n1, n2.',
+  ]);
+});
+
+test('it says so if only hooks and later faults were injected', () => {
+  const { remarks } = leadUpOf(...lossAt(250, [kill, hook('snapshot', 'n1', 220)]));
+  expect(remarks).toEqual([expect.stringContaining('needs no fault')]);
+});
+
+test('the text leaves out the middle of a long lead-up', () => {
+  const titles = reproductionOf(...lossAt(1150, [kill]), []).filter((line) => line.startsWith('Round'));
+  expect(titles.map((title) => /\d+( to \d+)?/.exec(title)?.[0])).toEqual(['3', '4', '5 to 10', '11', '12']);
+});

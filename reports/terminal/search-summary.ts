@@ -1,0 +1,51 @@
+/** What the terminal says about the rounds of a search or a long run: a few lines, and with `--verbose` all counts. */
+import { formatCount } from '../../harness/core/measure/format.ts';
+import type { TestResult } from '../../harness/core/model/finding.ts';
+import { untestedOf } from '../../harness/core/model/verdict.ts';
+import { describeCounts, type SearchCoverage, searchCoverageOf } from '../../harness/core/search/coverage.ts';
+import { describeStepCounts } from '../../harness/core/search/step-counts.ts';
+import { concernsOfSearch, describeTrials, inconclusiveText } from '../../harness/core/search/trials.ts';
+import { assertionsHeading } from '../../harness/core/self-checks/verdicts.ts';
+import { decide } from '../../harness/core/test/decide.ts';
+import { plural, sentence } from '../text.ts';
+
+const maxAssertions = 3;
+
+/** Undefined if the test played no rounds, or failed without a search. */
+export function searchSummary(result: TestResult, isVerbose: boolean): string[] | undefined {
+  const { search, shown, outcome, otherCaveats = [] } = result;
+  const coverage = search?.coverage ?? (shown?.history && searchCoverageOf(shown.history));
+  if (coverage?.counts.rounds === undefined || (search === undefined && outcome !== 'PASS')) return undefined;
+  const opening = search === undefined ? 'no violation. The first run had' : `${describeTrials(search)}, with`;
+  const gaps = search ? decide(concernsOfSearch(search)).gaps : [...untestedOf(shown?.verdicts), ...otherCaveats];
+  const ofPass = [
+    ...describeStepCounts(coverage),
+    ...assertionClauses(coverage),
+    ...coverage.remarks,
+    ...(gaps.length > 0 ? [`partial: ${gaps.join('; ')}`] : []),
+  ];
+  return [
+    `${opening} ${totalsIn(coverage)}`,
+    ...(outcome === 'PASS' ? ofPass : []),
+    ...(outcome === 'FAIL' && search?.inconclusive ? [inconclusiveText(search)] : []),
+    ...(isVerbose ? describeCounts(coverage) : []),
+  ].map(sentence);
+}
+
+function totalsIn({ counts }: SearchCoverage): string {
+  const sumOf = (heading: string): number => Object.values(counts[heading] ?? {}).reduce((sum, one) => sum + one, 0);
+  const leaderChanges = counts.seen?.['leader changes'];
+  const sites = counts['crash sites']?.tried;
+  return [
+    plural(sumOf('rounds'), 'round'),
+    plural(sumOf('faults'), 'fault'),
+    ...(leaderChanges === undefined ? [] : [plural(leaderChanges, 'leader change')]),
+    ...(sites === undefined ? [] : [`${plural(sites, 'crash site')} tried`]),
+  ].join(', ');
+}
+
+function assertionClauses({ counts }: SearchCoverage): string[] {
+  const names = Object.keys(counts[assertionsHeading] ?? {});
+  const more = names.length > maxAssertions ? `, and ${formatCount(names.length - maxAssertions)} more` : '';
+  return names.length === 0 ? [] : [`assertions that were reached: ${names.slice(0, maxAssertions).join(', ')}${more}`];
+}

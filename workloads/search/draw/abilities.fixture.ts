@@ -1,0 +1,51 @@
+/** A service with hardly any promise or hook, and one with nearly all. */
+import type { Abilities } from '../abilities.ts';
+
+export const fewAbilities: Abilities = {
+  reactsWithinMs: 1000,
+  rate: 100,
+  hasBackgroundHooks: false,
+  triggers: ['time', 'acknowledgement'],
+  moves: ['leave', 'return', 'slow', 'send', 'silence'],
+  faults: [],
+  hasLastingFaults: false,
+  needsSingleFaults: false,
+  hasBackends: false,
+  isReplicated: true,
+  electsLeader: false,
+  crashes: [],
+  damages: [],
+  upgradedNodes: 0,
+  toleratesRollback: false,
+  stoppedNodes: 0,
+  tried: {},
+  hooks: [],
+};
+
+export const allAbilities: Abilities = {
+  ...fewAbilities,
+  hasBackgroundHooks: true,
+  triggers: [...fewAbilities.triggers, 'leader', 'file', 'line', 'message'],
+  moves: [
+    ...fewAbilities.moves,
+    'restart',
+    'restart-without',
+    'cut',
+    'hold',
+    'stall',
+    'hook',
+    'change-members',
+    'damage',
+    'crash-at-site',
+    'fault',
+    'roll',
+    'hang-disk',
+    'flood',
+  ],
+  faults: [{ kind: 'kill', choice: 0, restarts: true }],
+  electsLeader: true,
+  crashes: ['kill', 'power'],
+  damages: ['wipe'],
+  stoppedNodes: 3,
+  hooks: ['snapshot'],
+};

@@ -1,0 +1,72 @@
+/** The steps of a steps file. One that the service cannot take is refused, and the others are counted one by one. */
+import type { Move, Round, Step } from '../../harness/core/search/round.ts';
+import { Refusal } from '../../harness/core/util/errors.ts';
+import type { Abilities } from './abilities.ts';
+
+/** What a move needs that not every service or world has. */
+const needs: Readonly<Partial<Record<Move['do'], string>>> = {
+  restart: '`survives`',
+  'restart-without': '`survives`',
+  cut: 'nodes that elect a leader',
+  stall: 'nodes that elect a leader',
+  'hang-disk': 'nodes that elect a leader, and a `dataFolder`',
+  hook: 'hooks',
+  'change-members': 'the hooks `leave` and `join`',
+  roll: 'nodes that survive a kill',
+  upgrade: '`upgrade`',
+  damage: '`toleratesDamagedMinority` or `toleratesWipedMinority`',
+  'crash-at-site': '`survives` and a `dataFolder`',
+};
+
+/** @throws Refusal for the first written step that would not be played as it says */
+export function refuseWrittenSteps(rounds: readonly Round[], abilities: Abilities): void {
+  for (const step of rounds.flatMap(({ steps }) => steps)) {
+    const [problem, hint] = (step.source && whyImpossible(step, abilities)) ?? [];
+    if (problem !== undefined && hint !== undefined)
+      throw new Refusal(`${step.source?.file}:${step.source?.line}: ${problem}.`, hint);
+  }
+}
+
+type Reason = readonly [problem: string, hint: string];
+
+function whyImpossible({ role, move }: Step, abilities: Abilities): Reason | undefined {
+  const { moves, hasBackends } = abilities;
+  if (role === 'backend' && !hasBackends) return ['the service has no backend', 'Choose another role.'];
+  if (role === 'backend' && move.do === 'leave') return undefined;
+  if (!moves.includes(move.do)) {
+    const need = needs[move.do] === undefined ? '' : `, which needs ${needs[move.do]}`;
+    return [`this service and world do not allow the move \`${move.do}\`${need}`, `Use one of ${moves.join(', ')}.`];
+  }
+  return whyNotAllowed(move, abilities);
+}
+
+function whyNotAllowed(move: Move, abilities: Abilities): Reason | undefined {
+  const { crashes, hooks, damages, faults, toleratesRollback } = abilities;
+  const stops = crashes.includes('kill') ? ['stop'] : [];
+  switch (move.do) {
+    case 'leave':
+      return unlessAmong(move.by, ['partition', 'pause', ...stops, ...crashes], 'promise to survive');
+    case 'restart':
+    case 'restart-without':
+      return unlessAmong(move.by, crashes, 'promise to survive');
+    case 'damage':
+      return unlessAmong(move.by, damages, 'promise to survive');
+    case 'hook':
+      return unlessAmong(move.name, hooks, 'have a hook');
+    case 'fault': {
+      const choices = faults.filter(({ kind }) => kind === move.kind).length;
+      if (choices === 0) return unlessAmong(move.kind, [...new Set(faults.map(({ kind }) => kind))], 'have a fault');
+      const hint = `Give a \`choice\` from 0 to ${choices - 1}.`;
+      return move.choice < choices ? undefined : [`the fault \`${move.kind}\` has no choice ${move.choice}`, hint];
+    }
+    case 'upgrade':
+      return move.back && !toleratesRollback ? ['`back` needs `toleratesRollback`', 'Promise that.'] : undefined;
+    default:
+      return undefined;
+  }
+}
+
+const unlessAmong = (name: string, allowed: readonly string[], verb: string): Reason | undefined =>
+  allowed.includes(name)
+    ? undefined
+    : [`the service does not ${verb} \`${name}\``, `Use one of ${allowed.join(', ')}.`];
