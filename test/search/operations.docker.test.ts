@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { lacksLinux } from '#harness/worlds/sim/linux/testing/cases';
 import { onPath } from '#harness/worlds/sim/native/on-path';
+import { provideImages } from '../examples/images.ts';
 import { run } from '../testing/program.ts';
 
 const lacksGo = onPath('go').length === 0;
@@ -45,6 +46,7 @@ describe.skipIf(lacksGo || lacksLinux('the operations of a search'))('a search o
   });
 
   test.each(['sim', 'docker'])('finds in %s that the next release loses the data', async (world) => {
+    if (world === 'docker') await provideImages(['node:lts-slim']);
     const { code, out, err } = await withFlaws({ new: 'new-format' }, ...upgradeIn(world));
     expect(code, out + err).toBe(1);
     expect(out).toContain('n1 is stopped, and starts again from the new release');
