@@ -1,6 +1,6 @@
 /** What the reporters say about a pattern that a service has from `implements`. */
 
-import { roundsBefore } from '../harness/core/measure/episodes.ts';
+import { roundsBefore, storedRoundsOf } from '../harness/core/measure/episodes.ts';
 import type { Finding } from '../harness/core/model/finding.ts';
 import type { Anomaly } from '../harness/core/model/verdict.ts';
 import { reproductionIn } from './entries.ts';
@@ -41,9 +41,11 @@ export function proofLines(finding: Finding): readonly string[] {
   const { history } = run;
   if (history === undefined) return (anomaly.reproduction ?? []).map(visible);
   const steps = (anomaly.reproduction ?? reproductionIn(run, anomaly) ?? roundsBefore(history, anomaly)).map(visible);
-  const lines = linesOf(waterfallOf(history, anomaly, 2 * maxProofLines));
+  // The steps of stored rounds tell the faults already.
+  const drawn = storedRoundsOf(history) === undefined ? history : { ...history, faults: [] };
+  const lines = linesOf(waterfallOf(drawn, anomaly, 2 * maxProofLines));
   return [
-    ...(lines.length <= maxProofLines ? lines : linesOf(waterfallOf(history, anomaly, maxProofLines - 1))),
+    ...(lines.length <= maxProofLines ? lines : linesOf(waterfallOf(drawn, anomaly, maxProofLines - 1))),
     ...excerptLines(anomaly),
     ...steps,
   ];

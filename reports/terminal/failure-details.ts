@@ -115,7 +115,8 @@ function violationLines(entry: ViolationEntry, finding: Finding): string[] {
 
 const remarksOn = (entry: ViolationEntry): string[] => [
   ...(entry.reproduction === undefined ? outageLines(entry.run.history, entry.anomaly) : []),
-  ...repeatLines(entry),
+  // The heading has the number of trials with each failure.
+  ...repeatLines(entry).slice(entry.result.search === undefined ? 0 : 1),
 ];
 
 const replayLines = (replay: string | undefined, { world }: Finding): string[] =>
@@ -133,8 +134,11 @@ function runDetails(finding: Finding, suite: SuiteResult, remarks: readonly stri
 }
 
 /** Only the decisive scenario: the list of results has the others, and the page has the advice. */
-const contractLines = (finding: Finding, suite: SuiteResult): string[] =>
-  [findingSentence(finding), findingSituation(finding, suite) ?? [], proofLines(finding)].flat();
+function contractLines(finding: Finding, suite: SuiteResult): string[] {
+  const hasSteps = violationsOf(finding)[0]?.reproduction !== undefined;
+  const situation = hasSteps ? undefined : findingSituation(finding, suite);
+  return [findingSentence(finding), situation ?? [], proofLines(finding)].flat();
+}
 
 function testLines(finding: Finding, suite: SuiteResult): string[] {
   const isNamed = finding.tests.length > 1 || hasPairs(finding);

@@ -40,7 +40,7 @@ test('hooks in the background are a step, and one that a step has called is not 
   const { rounds } = leadUpOf(...lossAt(450, [kill, ...hooks], 'Now `snapshot` is called at n1.'));
   expect(rounds[0]?.steps.map(({ text }) => text)).toEqual([
     'Now `snapshot` is called at n1.',
-    'In the background, `snapshot` is called 2 times at n1, n2.',
+    'In the background, `snapshot` is called 2 times at n1, n2 (last at 0.230 s).',
   ]);
 });
 

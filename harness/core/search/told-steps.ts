@@ -38,7 +38,9 @@ function isHookInBackground({ nemesis, options, from }: Fault, notes: readonly N
 function describeCalls(calls: readonly Fault[]): string {
   const clauses = groupsOf(calls, ({ options }) => String(options.action)).map((same) => {
     const nodes = [...new Set(same.flatMap((call) => call.nodes))].sort().join(', ');
-    return `\`${same[0].options.action}\` is called${same.length > 1 ? ` ${same.length} times` : ''} at ${nodes}`;
+    const called = `\`${same[0].options.action}\` is called`;
+    if (same.length === 1) return `${called} at ${nodes}`;
+    return `${called} ${same.length} times at ${nodes} (last at ${((same.at(-1) as Fault).from / 1e9).toFixed(3)} s)`;
   });
   return `In the background, ${clauses.join(', and ')}.`;
 }

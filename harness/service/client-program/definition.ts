@@ -36,7 +36,7 @@ export interface ContainedProgramOptions {
   /** The hooks that it performs, such as `['transfer', 'maintain.compact']`. */
   readonly hooks?: readonly string[];
   /** What it tells in response to the action `status`, in place of the service's `inspect`, `leads` and `progress`. */
-  readonly status?: readonly (typeof statusFields)[number][];
+  readonly status?: readonly ('leads' | 'progress')[];
 }
 
 /** The options with their defaults, and the container in full. */
