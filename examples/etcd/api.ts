@@ -5,7 +5,10 @@ type Post = ContractCall['post'];
 type KeyValue = { key: string; value?: string; mod_revision: string };
 type Member = { ID: string; peerURLs: string[]; isLearner?: true };
 
-const encoded = (text: string | number): string => btoa(String(text));
+/** The prefix of the keys that `neighbours.ts` writes. */
+export const otherKeys = 'other/';
+
+export const encoded = (text: string | number): string => btoa(String(text));
 
 const eventOf = ({ key, value, mod_revision }: KeyValue): WatchEvent => ({
   key: atob(key),
@@ -38,7 +41,7 @@ export const client = {
       for (const line of lines) {
         const { result } = JSON.parse(line) as { result?: { canceled?: true; events?: { kv: KeyValue }[] } };
         if (result === undefined || result.canceled) throw new Error(line);
-        emit((result.events ?? []).map(({ kv }) => eventOf(kv)));
+        emit((result.events ?? []).map(({ kv }) => eventOf(kv)).filter(({ key }) => !key.startsWith(otherKeys)));
       }
     }
   },

@@ -49,6 +49,7 @@ describe('from its own tarball, without any install script', () => {
       'examples/checkout/pitchpole.config.ts',
       'examples/etcd/api.ts',
       'examples/etcd/members.ts',
+      'examples/etcd/neighbours.ts',
       'examples/etcd/operations.config.ts',
       'examples/etcd/pitchpole.config.ts',
       'examples/payouts/pitchpole.config.ts',
