@@ -1,10 +1,11 @@
 /** Runs every scenario of a contract on one variant of its reference, as a user would who does not know which bug is there. */
+
+import { whyInconclusive } from '../../harness/core/model/finding.ts';
 import type { Flaw, Target } from '../../harness/core/model/target.ts';
 import { testsOf } from '../../harness/core/test/test.ts';
 import { messageWithHint } from '../../harness/core/util/errors.ts';
 import { runOnce } from '../../harness/run/run.ts';
 import { runConfigOf } from '../../harness/run/run-config.ts';
-import { whyInconclusive } from '../../harness/suite/results/conclude.ts';
 import { violationOf } from '../../harness/suite/results/runs.ts';
 import { combine } from '../../targets/built-ins.ts';
 import { type Adapter, serve } from './serve.ts';

@@ -5,11 +5,11 @@ import { type Contract, cache, defineService, lock, rateLimit } from '../../api/
 import { withinBudget } from '../../controller/options/contracts.ts';
 import type { Settings } from '../../controller/options/options.ts';
 import { seconds } from '../../harness/core/model/define.ts';
+import { whyInconclusive } from '../../harness/core/model/finding.ts';
 import { untestedOf } from '../../harness/core/model/verdict.ts';
 import { testsOf } from '../../harness/core/test/test.ts';
 import { runOnce } from '../../harness/run/run.ts';
 import { runConfigOf } from '../../harness/run/run-config.ts';
-import { whyInconclusive } from '../../harness/suite/results/conclude.ts';
 import { violationOf } from '../../harness/suite/results/runs.ts';
 import { combine } from '../../targets/built-ins.ts';
 import { route } from './stateless.fixture.ts';

@@ -26,7 +26,7 @@ import type {
   VariantSettings,
   WorldKind,
 } from './types.ts';
-import { together, type Validity, type Verdict, worst } from './verdict.ts';
+import { abstentionsOf, together, type Validity, type Verdict, worst } from './verdict.ts';
 
 /** Identifies one run of a test. */
 export interface RunId {
@@ -103,6 +103,13 @@ export interface EarlyEnd {
 /** The run's seed, marked if the seed alone does not reproduce it. */
 export const runName = ({ seed, schedule }: Pick<RunResult, 'seed' | 'schedule'>): string =>
   `${seedText(seed)}${schedule === undefined ? '' : ' (guided)'}`;
+
+export const whyInconclusive = ({ doubts, verdicts, vacuous }: RunResult): string =>
+  vacuous ??
+  doubts[0] ??
+  verdicts.find(({ valid }) => valid === 'unknown')?.summary ??
+  abstentionsOf(verdicts)[0] ??
+  'no reason was recorded';
 
 /** The smallest run found that fails with the same anomaly as the original run. */
 export interface ShrunkRun<Run = RunResult> {

@@ -1,10 +1,10 @@
 /** Derives the outcome of a test that must fail, and combines it with that of its fixed variant. */
 
-import { type RunResult, runName, type Searched } from '../../core/model/finding.ts';
+import { type RunResult, runName, type Searched, whyInconclusive } from '../../core/model/finding.ts';
 import type { Sabotage } from '../../core/model/pattern.ts';
 import type { Test } from '../../core/test/test.ts';
 import { sabotageText } from '../../run/clients/sabotage.ts';
-import { type Circumstances, type Conclusion, idOf, seedsText, whyInconclusive, worstOf } from '../results/conclude.ts';
+import { type Circumstances, type Conclusion, idOf, seedsText, worstOf } from '../results/conclude.ts';
 import { bestOf, classify } from '../results/runs.ts';
 
 export interface SearchCircumstances extends Pick<Circumstances, 'interrupted' | 'single'> {

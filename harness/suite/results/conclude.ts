@@ -7,8 +7,8 @@ import {
   type RunResult,
   runName,
   type Verified,
+  whyInconclusive,
 } from '../../core/model/finding.ts';
-import { abstentionsOf } from '../../core/model/verdict.ts';
 import { firstUnaccepted } from '../../core/test/known.ts';
 import { type Failure, type Outcome, outcomes } from '../../core/test/outcome.ts';
 import { isPaired, type Test, variantOf } from '../../core/test/test.ts';
@@ -111,13 +111,6 @@ function* problems(test: Test, runs: Runs, circumstances: Circumstances): Iterab
     yield { outcome: 'INCONCLUSIVE', because, run: idOf(test, inconclusive) };
   }
 }
-
-export const whyInconclusive = ({ doubts, verdicts, vacuous }: RunResult): string =>
-  vacuous ??
-  doubts[0] ??
-  verdicts.find(({ valid }) => valid === 'unknown')?.summary ??
-  abstentionsOf(verdicts)[0] ??
-  'no reason was recorded';
 
 function passReason(test: Test, { tried, inconclusive }: Runs, circumstances: Circumstances): string {
   if (tried === 0) return `${subjectOf(test)}was not run`;

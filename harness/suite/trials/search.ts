@@ -2,7 +2,14 @@
 import { setMaxListeners } from 'node:events';
 import { anomaliesTitle, counted, formatCount, formatDuration } from '../../core/measure/format.ts';
 import { defaultLeastSuccess } from '../../core/measure/serving.ts';
-import type { DistinctFailure, RunResult, Search, Shard, ShrunkRun } from '../../core/model/finding.ts';
+import {
+  type DistinctFailure,
+  type RunResult,
+  type Search,
+  type Shard,
+  type ShrunkRun,
+  whyInconclusive,
+} from '../../core/model/finding.ts';
 import type { Nanos, Tried } from '../../core/model/types.ts';
 import { triedIn } from '../../core/search/coverage.ts';
 import { failuresIn } from '../../core/search/failures.ts';
@@ -13,7 +20,6 @@ import { unacceptedIn } from '../../core/test/known.ts';
 import { defined } from '../../core/util/defined.ts';
 import { seedText } from '../../core/util/random.ts';
 import { seedOf } from '../../run/run-config.ts';
-import { whyInconclusive } from '../results/conclude.ts';
 import { addVerified, noneVerified, noSearch, verifiedOf, withoutFiles } from '../results/runs.ts';
 import type { TestRuns } from '../results/test-result.ts';
 import { unrepeatedTrial } from '../runners/first-execution.ts';

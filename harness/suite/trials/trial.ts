@@ -6,7 +6,7 @@ import { episodesOf } from '../../core/measure/episodes.ts';
 import { isOk } from '../../core/measure/outcomes.ts';
 import { injectedFaults } from '../../core/measure/phases.ts';
 import { goalsIn, whyNoSituation } from '../../core/measure/situation.ts';
-import type { RunResult } from '../../core/model/finding.ts';
+import { type RunResult, whyInconclusive } from '../../core/model/finding.ts';
 import { hookFault } from '../../core/model/steps.ts';
 import type { History } from '../../core/model/types.ts';
 import { untestedOf } from '../../core/model/verdict.ts';
@@ -15,7 +15,6 @@ import { noTrials, type TrialTotals } from '../../core/search/trials.ts';
 import { coverageOfAssertions } from '../../core/self-checks/verdicts.ts';
 import type { Concern } from '../../core/test/outcome.ts';
 import { seedText } from '../../core/util/random.ts';
-import { whyInconclusive } from '../results/conclude.ts';
 import type { Execution } from '../runners/first-execution.ts';
 
 export interface Trial extends Execution {

@@ -2,12 +2,12 @@
 import { assert, describe, expect, it } from 'vitest';
 import { atLeastOnce, httpClient, index, type ServiceInput } from '#api/index';
 import { defineService } from '#api/wrappers';
+import { whyInconclusive } from '#harness/core/model/finding';
 import type { Target } from '#harness/core/model/target';
 import { testsOf } from '#harness/core/test/test';
 import { originOf, replay } from '#harness/run/replay';
 import { runOnce } from '#harness/run/run';
 import { runConfigOf } from '#harness/run/run-config';
-import { whyInconclusive } from '#harness/suite/results/conclude';
 import { violationOf } from '#harness/suite/results/runs';
 import { shrink } from '#harness/suite/shrink/shrink';
 import { combine } from '#targets/built-ins';
