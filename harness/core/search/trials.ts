@@ -5,6 +5,7 @@ import type { Nanos } from '../model/types.ts';
 import type { Concern } from '../test/outcome.ts';
 import { defined } from '../util/defined.ts';
 import { addCoverage, describeCoverage, missedGoals, type SearchCoverage } from './coverage.ts';
+import type { GrowthSample } from './growth.ts';
 import { concernsOfSteps, describeStepCounts } from './step-counts.ts';
 
 /** The totals of any number of trials. Nothing is kept per trial, so a long search needs no more memory. */
@@ -36,6 +37,8 @@ export interface SearchTotals extends TrialTotals {
   readonly needs: { readonly successes: number; readonly fault: boolean; readonly share?: number };
   /** Set if the trials played the steps of a stored run, which had these nemeses. */
   readonly storedNemeses?: readonly string[];
+  /** One series for each shard, because their distinct crash sites and functions cannot be added up. Absent in older results. */
+  readonly growth?: readonly (readonly GrowthSample[])[];
 }
 
 export const noTrials: TrialTotals = {

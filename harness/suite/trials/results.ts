@@ -64,6 +64,7 @@ export function mergeSearches(
     ...first,
     ...searches.reduce(addTrials, noTrials),
     milliseconds: Math.max(...searches.map(({ milliseconds }) => milliseconds)),
+    growth: searches.flatMap((search) => search.growth ?? []),
     failures: distinctAmong(failures, known),
     ...(undecided.length > 0 && { undecided }),
     ...(code.length > 0 && { code }),

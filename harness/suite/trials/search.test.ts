@@ -102,6 +102,7 @@ test('shards take different seeds, and add up', async () => {
   expect(shards.map(({ stored }) => stored)).toEqual([[12], [13]]);
   const searches = shards.map(({ search }) => search);
   expect(mergeSearches(searches, [])).toMatchObject({ trials: 4, failed: 2, failures: [{ trials: 2 }] });
+  expect(mergeSearches(searches, [])?.growth?.map((samples) => samples.at(-1)?.trials)).toEqual([2, 2]);
 });
 
 test('crashes with different explanations are different failures, up to a limit', async () => {

@@ -13,6 +13,7 @@ import {
 import type { Nanos, Tried } from '../../core/model/types.ts';
 import { triedIn } from '../../core/search/coverage.ts';
 import { failuresIn } from '../../core/search/failures.ts';
+import { type GrowthSample, withSample } from '../../core/search/growth.ts';
 import type { ProgramCode } from '../../core/search/reached-code.ts';
 import type { Round } from '../../core/search/round.ts';
 import { addTrials, noTrials, type TrialTotals } from '../../core/search/trials.ts';
@@ -50,6 +51,8 @@ export interface TrialRunner extends TrialStore {
   keep(run: RunResult): Promise<RunResult | undefined>;
   /** What the trials so far have reached of the servers' code. */
   reachedCode?(): Promise<readonly ProgramCode[]>;
+  /** The number of functions in that, which is cheap enough to ask for after each trial. */
+  reachedFunctions?(): number | undefined;
   shrink?(failure: DistinctFailure): Promise<ShrunkRun | undefined>;
 }
 
@@ -93,6 +96,7 @@ export async function searchByTrials(
   let hasDiffered = false;
   let totals = noTrials;
   let verified = noneVerified;
+  let growth: GrowthSample[] = [];
   const kept = new KeptTrials(runner, known);
 
   const isNew = (run: RunResult): boolean => unacceptedIn(run, known).length > 0;
@@ -125,6 +129,7 @@ export async function searchByTrials(
       const trial = await runner.perform({ seed, timeLeft: timeLeft(), tried, twice, ended: end.signal, heartbeat });
       if (trial === undefined) return end.abort();
       totals = addTrials(totals, trial.totals);
+      growth = withSample(growth, sampleOf(totals, elapsedMs(), runner.reachedFunctions?.()));
       if ('run' in trial) add(trial);
       if ('run' in trial && trial.differs !== undefined) noteUnrepeated(seed, trial.differs);
       heartbeat();
@@ -166,6 +171,7 @@ export async function searchByTrials(
       ...totals,
       ...needsOf(plan, test),
       milliseconds,
+      growth: [growth],
       failures: told,
       ...(undecided.length > 0 && { undecided }),
       ...(code.length > 0 && { code }),
@@ -186,6 +192,10 @@ function needsOf(
   // A run without rounds decides by itself whether it has seen enough.
   if (!steps?.hasEpisodes) return { needs: { successes: 0, fault: false } };
   return { needs: { successes: minSuccesses, fault: steps.nemeses.length > 0, share: leastSuccess } };
+}
+
+function sampleOf({ trials, coverage }: TrialTotals, milliseconds: number, functions?: number): GrowthSample {
+  return { milliseconds, trials, sites: Object.keys(coverage.sites ?? {}).length, ...defined({ functions }) };
 }
 
 function progressOf({ trials, failed, coverage }: TrialTotals, timeLeft: Nanos): string[] {

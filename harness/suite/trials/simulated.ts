@@ -60,6 +60,7 @@ export function simulatedTrials(pool: Pool, options: SimOptions, watchesCode = f
       return result;
     },
     reachedCode: async () => (await code?.listing()) ?? [],
+    reachedFunctions: () => code?.count(),
     store(trial) {
       if (trial.run.valid === 'invalid') failedTrials.set(trial.run.seed, trial);
       return saveFirstExecution(session, trial, nameOf(trial.run));

@@ -33,6 +33,11 @@ export class CodeLedger implements CodeWatch {
     return [...this.accounts.values()].map(({ reached, ...account }) => ({ ...account, functions: [...reached] }));
   }
 
+  /** Counts the reached functions of the programs that have listened on the network. */
+  count(): number {
+    return [...this.accounts.values()].reduce((sum, { reached, serves }) => sum + (serves ? reached.size : 0), 0);
+  }
+
   /** Names the functions of the programs that have listened on the network. */
   async listing(): Promise<ProgramCode[]> {
     const programs: ProgramCode[] = [];
