@@ -32,12 +32,16 @@ export function pointReplay(finding: Finding, seed: number, point: string | unde
 }
 
 /** A stored history records the load and the faults, so of the run's flags only these are needed. */
-export function storedReplay(file: string, run: Pick<Finding, 'config' | 'folder' | 'flags' | 'provenance'>): string {
+export function storedReplay(
+  file: string,
+  run: Pick<Finding, 'config' | 'folder' | 'flags' | 'provenance'>,
+  command: 'replay' | 'inspect' = 'replay',
+): string {
   const { flags = [], provenance = {}, folder } = run;
   const isKept = (flag: string | undefined): boolean => flag === '--image' || flag === '--compose';
   return [
     ...assignments(provenance, folder),
-    'npx pitchpole replay',
+    `npx pitchpole ${command}`,
     shellWord(relativePath(file, folder)),
     ...configFlags(run.config, folder),
     ...flags.filter((flag, index) => isKept(flag) || isKept(flags[index - 1])),

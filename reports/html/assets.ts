@@ -13,7 +13,9 @@ export interface Assets {
   readonly runs: string;
   readonly style: string;
   /** What a page with a trace has instead of `script` and `style`. */
-  readonly traced: { readonly script: string; readonly style: string };
+  readonly traced: Pick<Assets, 'script' | 'style'>;
+  /** What the page of a search has instead. */
+  readonly search: Pick<Assets, 'script' | 'style'>;
 }
 
 /** The file with the script that the abridged pages of a run share. */
@@ -30,7 +32,8 @@ function read(): Assets {
   const file = (name: string): string => readFileSync(new URL(name, import.meta.url), 'utf8');
   try {
     const traced = { script: file('./traced.js'), style: file('./traced.css') };
-    return { script: file('./app.js'), runs: file('./runs.js'), style: file('./app.css'), traced };
+    const search = { script: file('./search.js'), style: file('./search.css') };
+    return { script: file('./app.js'), runs: file('./runs.js'), style: file('./app.css'), traced, search };
   } catch (cause) {
     throw new HarnessError({
       code: 'broken',
@@ -45,7 +48,7 @@ function read(): Assets {
 function bundle(sources: URL): Assets {
   const { buildSync } = createRequire(import.meta.url)('esbuild') as typeof import('esbuild');
   const { outputFiles } = buildSync({
-    entryPoints: ['main.ts', 'runs.ts', 'traced.ts', 'style.css', 'trace.css'].map((name) =>
+    entryPoints: ['main.ts', 'runs.ts', 'traced.ts', 'search.ts', 'style.css', 'trace.css', 'search.css'].map((name) =>
       fileURLToPath(new URL(name, sources)),
     ),
     outdir: '/',
@@ -66,7 +69,8 @@ function bundle(sources: URL): Assets {
       .replace(/([>}])\n([<$])/g, '$1$2');
   const style = text('style.css');
   const traced = { script: script('traced.js'), style: style + text('trace.css') };
-  return { script: script('main.js'), runs: script('runs.js'), style, traced };
+  const search = { script: script('search.js'), style: style + text('search.css') };
+  return { script: script('main.js'), runs: script('runs.js'), style, traced, search };
 }
 
 /**
@@ -81,5 +85,7 @@ export function writeAssets(sources: URL, folder: URL): Assets {
   writeFileSync(new URL('app.css', folder), built.style);
   writeFileSync(new URL('traced.js', folder), built.traced.script);
   writeFileSync(new URL('traced.css', folder), built.traced.style);
+  writeFileSync(new URL('search.js', folder), built.search.script);
+  writeFileSync(new URL('search.css', folder), built.search.style);
   return built;
 }

@@ -15,7 +15,9 @@ import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
 import type { MutationResult } from '../../harness/core/model/mutants.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { type FlawPage, findingPage } from '../finding-page.ts';
+import { codeOf } from '../reached-code.ts';
 import { abridged } from '../run-page.ts';
+import { isSearchOfRounds, type SearchPage, searchPage } from '../search/page.ts';
 import { statusGlyph, statusLabel } from '../status.ts';
 import { tracedPage } from '../trace/page-trace.ts';
 import { appName, assets } from './assets.ts';
@@ -30,6 +32,7 @@ import { Particulars } from './view/particulars.ts';
 import { ComparisonSection } from './view/proof/comparison.ts';
 import { FurtherEvidence } from './view/proof/further-evidence.ts';
 import { ReachedCode } from './view/reached-code.ts';
+import { SearchView } from './view/search/page.ts';
 import { Stability } from './view/stability.ts';
 import { firstState, noActions } from './view/state.ts';
 
@@ -40,11 +43,12 @@ import { firstState, noActions } from './view/state.ts';
  * @param folder the run's folder, from which traces are read
  */
 export function renderFinding(finding: Finding, suite: SuiteResult, isAbridged = false, folder?: string): string {
+  if (isSearchOfRounds(finding)) return renderSearch(searchPage(finding, suite, folder));
   const whole = isAbridged ? findingPage(finding, suite) : tracedPage(finding, suite, folder);
   const page = isAbridged ? { ...whole, flaws: whole.flaws.map(abridgedFlaw) } : whole;
   const body = html`<main class="static"><${Head} page=${page} /><${Chain} finding=${finding} />
     <div id="page"><${Page} page=${page} state=${firstState(page)} actions=${noActions} slots=${{ Particulars, ComparisonSection, FurtherEvidence, Stability }} /></div>
-    <${ReachedCode} finding=${finding} /><${Foot} page=${page} /></main>` as VNode;
+    <${ReachedCode} programs=${codeOf(finding)} /><${Foot} page=${page} /></main>` as VNode;
   return document({
     title: `${statusGlyph(page.status)} ${page.id} ${statusLabel(page.status)}`,
     kind: 'finding',
@@ -54,6 +58,14 @@ export function renderFinding(finding: Finding, suite: SuiteResult, isAbridged =
     hasTrace: page.flaws.some(({ flawed, fixed }) => (flawed?.trace ?? fixed?.trace) !== undefined),
   });
 }
+
+const renderSearch = (page: SearchPage): string =>
+  document({
+    title: `${statusGlyph(page.status)} ${page.id} ${statusLabel(page.status)}`,
+    kind: 'search',
+    body: render(html`<${SearchView} page=${page} />` as VNode),
+    data: gzipSync(JSON.stringify(page.cases.map(({ trace }) => trace ?? null))).toString('base64'),
+  });
 
 const abridgedFlaw = ({ flawed, fixed, shrunk, ...flaw }: FlawPage): FlawPage => ({
   ...flaw,
@@ -101,7 +113,7 @@ const hashOf = (text: string): string => `'sha256-${createHash('sha256').update(
 
 export interface Parts {
   readonly title: string;
-  readonly kind: 'finding' | 'index' | 'runs';
+  readonly kind: 'finding' | 'search' | 'index' | 'runs';
   readonly body: string;
   readonly data: string;
   /** Loads the script from `appName` instead of inlining it. */
@@ -111,8 +123,8 @@ export interface Parts {
 
 /** Builds the HTML file. Only the run list may make requests, and only to its own server. */
 export function document(parts: Parts): string {
-  const { runs, traced, ...plain } = assets();
-  const { script: app, style } = parts.hasTrace ? traced : plain;
+  const { runs, traced, search, ...plain } = assets();
+  const { script: app, style } = parts.kind === 'search' ? search : parts.hasTrace ? traced : plain;
   const isServed = parts.kind === 'runs';
   const script = isServed ? runs : app;
   // Browsers do not check the hash of a script in a local file. Text in the body cannot contain the body's own hash.

@@ -1,8 +1,5 @@
 /** Builds the trace of a page from a run's trace file and the calls in its history, within the page's size limits. */
 
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
 import { type Interval, injectedFaults } from '../../harness/core/measure/phases.ts';
 import type { Finding, RunResult, SuiteResult, TestResult } from '../../harness/core/model/finding.ts';
 import { type Call, type History, missingCallsNote, type Operation } from '../../harness/core/model/types.ts';
@@ -17,12 +14,12 @@ import {
 } from '../../harness/core/trace/budget.ts';
 import type { LogLine, Trace } from '../../harness/core/trace/trace.ts';
 import { defined } from '../../harness/core/util/defined.ts';
-import { errorMessage } from '../../harness/core/util/errors.ts';
 import { type FindingPage, findingPage, sectionsOf } from '../finding-page.ts';
 import { runOf } from '../model.ts';
 import { type MissingCalls, operationsByIndex, type PageTrace, type RunPage } from '../run-page.ts';
 import { type Attribution, createAttribution, groupBy, groupTransactions, type Link } from './attribution.ts';
 import { raceOf } from './competing.ts';
+import { noTrace, readTrace, type Stored, withMasked } from './stored.ts';
 
 /** The characters of each kind that a page holds of one run. They compress to about a tenth. */
 const pageLimits = { requests: 3_000_000, calls: 6_000_000, logs: 3_000_000 };
@@ -30,14 +27,6 @@ const pageLimits = { requests: 3_000_000, calls: 6_000_000, logs: 3_000_000 };
 const maxSubjects = 20;
 /** The number of other requests that a request is compared with. */
 const maxPeers = 20;
-
-const noTrace: Trace = { version: 1, services: {}, requests: [], logs: [], omissions: [] };
-
-interface Stored {
-  readonly trace: Trace;
-  /** Why the trace is empty. */
-  readonly problem?: string;
-}
 
 /**
  * A finding's page, with a trace for each run that has a trace file or calls.
@@ -48,12 +37,9 @@ export function tracedPage(finding: Finding, suite: SuiteResult, folder?: string
   const traces = new Map<RunResult | undefined, Stored>();
   const load = (run: RunResult | undefined): RunResult | undefined => {
     if (run?.history === undefined) return run;
-    const { history, traceFile } = run;
-    const stored = folder === undefined || traceFile === undefined ? undefined : read(folder, traceFile);
-    if (stored === undefined && history.calls === undefined) return run;
-    const masked = new Map(stored?.trace.masked?.map((operation) => [operation.index, operation]));
-    const operations = history.operations.map((operation) => ({ ...operation, ...masked.get(operation.index) }));
-    const loaded = { ...run, history: { ...history, operations } };
+    const stored = readTrace(run, folder);
+    if (stored === undefined && run.history.calls === undefined) return run;
+    const loaded = { ...run, history: withMasked(run.history, stored?.trace) };
     traces.set(loaded, stored ?? { trace: noTrace });
     return loaded;
   };
@@ -131,17 +117,6 @@ function pageTrace(history: History, { trace, problem }: Stored, page: RunPage, 
   };
 }
 
-function read(folder: string, file: string): Stored {
-  try {
-    const trace = JSON.parse(gunzipSync(readFileSync(join(folder, file))).toString()) as Trace;
-    if (trace.version === 1 && [trace.requests, trace.logs, trace.omissions].every(Array.isArray)) return { trace };
-    throw new Error('this version of pitchpole does not know its format');
-  } catch (error) {
-    const reason = (error as NodeJS.ErrnoException).code === 'ENOENT' ? 'it is missing' : errorMessage(error);
-    return { trace: noTrace, problem: `Requests and log lines are missing, because ${file} cannot be read: ${reason}` };
-  }
-}
-
 /** The operations of the anomalies, the headline's first. Requests come before the reads that only revealed their fate. */
 function subjectsOf({ anomaly, verdicts }: RunPage, { operations }: History): Operation[] {
   const anomalies = [...(anomaly === undefined ? [] : [anomaly]), ...verdicts.flatMap((verdict) => verdict.anomalies)];
@@ -163,7 +138,7 @@ function startOf(subject: Attribution | undefined, { history, waterfall }: RunPa
 }
 
 /** Gives each container an equal share, so that a verbose one cannot crowd out the others. What one leaves goes to the rest. */
-function shareAmongNodes(logs: readonly LogLine[], total: number, rankOf: (line: LogLine) => number) {
+export function shareAmongNodes(logs: readonly LogLine[], total: number, rankOf: (line: LogLine) => number) {
   const nodes = [...groupBy(logs, ({ node }) => node).values()]
     .map((lines) => ({ lines, size: totalSize(lines, sizeOfLine) }))
     .sort((a, b) => a.size - b.size);

@@ -9,6 +9,7 @@ import type { PageTrace, RunPage } from '../../run-page.ts';
 import { durationText, requestText, resultText, timestampText } from '../../text.ts';
 import { Page } from '../view/page.ts';
 import { type Actions, firstRun, firstState, runSlug, type Slots, type ViewState } from '../view/state.ts';
+import { copy } from './clipboard.ts';
 import { Plots } from './plots.ts';
 import { RawData } from './raw-data.ts';
 import { Timeline } from './timeline.ts';
@@ -182,15 +183,6 @@ function press(key: string, page: FindingPage, state: ViewState): Partial<ViewSt
     }
     default:
       return undefined;
-  }
-}
-
-async function copy(text: string): Promise<string> {
-  try {
-    await navigator.clipboard.writeText(text);
-    return 'copied';
-  } catch {
-    return 'the browser blocked access to the clipboard';
   }
 }
 

@@ -24,5 +24,9 @@ export const barsKey = (hatched: string): VNode =>
     <span><svg width="26" height="14" aria-hidden="true"><path class="unsuccessful" d="M2,1 h22 v12 h-22 z" /></svg> failed or timed out</span>
     <span><svg width="26" height="14" aria-hidden="true"><path class="hatch-stroke" d="M2,13 l12,-12 M9,13 l12,-12 M16,13 l8,-8" /></svg> ${hatched}</span></p>` as VNode;
 
+/** A small bar beside a number. */
+export const shareBar = (part: number, whole: number): VNode =>
+  html`<svg class="share" width="80" height="8" aria-hidden="true"><rect width=${part && Math.ceil((80 * part) / whole)} height="8" fill="currentColor" /></svg>` as VNode;
+
 /** Rounds to a tenth of a pixel, to keep pages small. */
 const round = (length: number): number => Math.round(length * 10) / 10;

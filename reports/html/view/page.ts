@@ -81,7 +81,7 @@ const unchanging = <Props>(Component: ((props: Props) => unknown) | undefined, p
     ? html`<div dangerouslySetInnerHTML=${{ __html: '' }} />`
     : html`<div><${Component} ...${props} /></div>`;
 
-function excerptOf({ excerpt }: Anomaly): VNode | null {
+export function excerptOf({ excerpt }: Anomaly): VNode | null {
   if (excerpt === undefined) return null;
   return html`<section><${Table} label=${excerpt.title} caption=${excerpt.title} heads=${['event', 'what is wrong']}>
     ${excerpt.rows.map(({ text, remark }) => html`<tr class=${remark === undefined ? undefined : 'wrong'}><td class="mono">${text}</td><td>${remark}</td></tr>`)}

@@ -42,7 +42,7 @@ export function CounterexampleSection({ run, picture }: { run: RunPage; picture?
 
 type ByIndex = ReadonlyMap<number, Operation>;
 
-const operationLine = (byIndex: ByIndex, index: number, result?: string): VNode => {
+export const operationLine = (byIndex: ByIndex, index: number, result?: string): VNode => {
   const operation = byIndex.get(index);
   if (operation === undefined) return html`<span class="mono">#${index} (not included in this page)</span>` as VNode;
   const text =
@@ -73,7 +73,7 @@ function EvidenceList({
   </ul>` as VNode;
 }
 
-function Steps({ counterexample, byIndex }: { counterexample: Counterexample; byIndex: ByIndex }): VNode {
+export function Steps({ counterexample, byIndex }: { counterexample: Counterexample; byIndex: ByIndex }): VNode {
   const { stations, state, blocked, model, key } = counterexample;
   const hidden = Math.max(0, stations.length - shownSteps);
   const cap = 200;

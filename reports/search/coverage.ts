@@ -1,0 +1,168 @@
+/** What a search has covered, as totals, curves and tables. A run without `--search` has only its own history to tell that. */
+
+import { describeExemptions } from '../../harness/core/exemptions/exemptions.ts';
+import { episodesOf } from '../../harness/core/measure/episodes.ts';
+import { formatCount, formatLongDuration } from '../../harness/core/measure/format.ts';
+import { isOk } from '../../harness/core/measure/outcomes.ts';
+import { injectedFaults } from '../../harness/core/measure/phases.ts';
+import type { Finding, TestResult } from '../../harness/core/model/finding.ts';
+import { hookFault } from '../../harness/core/model/steps.ts';
+import type { History, Nanos } from '../../harness/core/model/types.ts';
+import { addCoverage, type SearchCoverage, searchCoverageOf } from '../../harness/core/search/coverage.ts';
+import type { GrowthSample } from '../../harness/core/search/growth.ts';
+import type { ProgramCode } from '../../harness/core/search/reached-code.ts';
+import { noTrials } from '../../harness/core/search/trials.ts';
+import { coverageOfAssertions } from '../../harness/core/self-checks/verdicts.ts';
+import { groupsOf } from '../../harness/core/util/groups.ts';
+import { seedText } from '../../harness/core/util/random.ts';
+import { codeOf } from '../reached-code.ts';
+import { durationText, plural, sentence } from '../text.ts';
+
+export interface CoveragePage {
+  readonly title: string;
+  readonly totals: readonly (readonly [name: string, value: string])[];
+  /** What the time of the plots is. */
+  readonly clock: string;
+  readonly plots: readonly Plot[];
+  readonly tables: readonly CountTable[];
+  /** With a table for each activity. The summary is empty if no site was seen. */
+  readonly sites: { readonly summary: string; readonly tables: readonly CountTable[] };
+  readonly code: readonly ProgramCode[];
+  /** What was checked and measured, and what was not because the service does not promise it. */
+  readonly remarks: readonly string[];
+}
+
+export interface Plot {
+  readonly title: string;
+  /** One for each shard. */
+  readonly curves: readonly (readonly Point[])[];
+}
+
+export type Point = readonly [at: Nanos, count: number];
+
+export interface CountTable {
+  readonly title: string;
+  readonly rows: readonly (readonly [name: string, count: number])[];
+}
+
+const pointsOfRun = 48;
+
+export function coveragePage(finding: Finding, result: TestResult): CoveragePage {
+  const { search, shown, tried } = result;
+  const history = shown?.history;
+  const { counts, sites = {}, remarks } = search?.coverage ?? coverageOfRun(history);
+  const { operations = {}, seen = {}, 'crash sites': ofSites = {}, ...others } = counts;
+  const { succeeded = 0, 'did not': failed = 0 } = operations;
+  const length = search?.simulated ?? history?.endedAt ?? 0;
+  const subject = search ? 'the search' : `the run${tried > 1 ? ` with seed ${seedText(shown?.seed ?? 0)}` : ''}`;
+  const shards = search?.growth?.length ?? 0;
+  const plots = search ? plotsOfSearch(search.growth ?? []) : history ? plotsOfRun(history) : [];
+  return {
+    title: `What ${subject} covered`,
+    totals: [
+      ['real time', durationText((search ?? shown ?? finding).milliseconds * 1e6)],
+      [finding.world === 'sim' ? 'simulated time' : 'time of the histories', roundedText(length)],
+      [`of ${plural(succeeded + failed, 'operation')} succeeded`, formatCount(succeeded)],
+      ...Object.entries(seen).map(([name, count]) => [name, formatCount(count)] as const),
+    ],
+    clock: search
+      ? `Over real time${shards > 1 ? `, with a line for each of ${shards} shards` : ''}.`
+      : "Over the run's time.",
+    plots: plots.filter(({ curves }) =>
+      curves.some((curve) => curve.length > 1 && curve.some(([, count]) => count > 0)),
+    ),
+    tables: Object.entries(others)
+      .map(([title, items]) => tableOf(title, Object.entries(items)))
+      .filter(({ rows }) => rows.length > 0),
+    sites: { summary: siteSummary(ofSites, search !== undefined, sites), tables: siteTables(sites) },
+    code: codeOf(finding),
+    remarks: [...checksOf(result), ...remarks.map(sentence)],
+  };
+}
+
+const coverageOfRun = (history: History | undefined): SearchCoverage =>
+  history === undefined
+    ? noTrials.coverage
+    : addCoverage(searchCoverageOf(history) ?? noTrials.coverage, coverageOfAssertions(history));
+
+const roundedText = (length: Nanos): string =>
+  length < 3600e9 ? durationText(length) : formatLongDuration(Math.round(length / 60e9) * 60e9);
+
+/** The items are written to follow a count, as in "3 of single faults". */
+const tableOf = (title: string, rows: CountTable['rows']): CountTable => ({
+  title: sentence(title).slice(0, -1),
+  rows: rows
+    .map(([name, count]) => [name.replace(/^of /, '').replace(/^that /, '… that '), count] as const)
+    .sort((a, b) => Number(a[0].startsWith('…')) - Number(b[0].startsWith('…')) || b[1] - a[1]),
+});
+
+type Counts = SearchCoverage['counts'][string];
+
+function siteSummary(totals: Counts, isSum: boolean, sites: Counts): string {
+  const parts = Object.entries(totals).map(([name, count]) => `${formatCount(count)} ${name}`);
+  if (parts.length === 0) return '';
+  const tables =
+    Object.keys(sites).length > 0 ? ' The tables say how often each was waited for, whether or not it came.' : '';
+  return `${parts.join(', ')}${isSum ? ', counted once for each trial' : ''}.${tables}`;
+}
+
+function siteTables(sites: Counts): CountTable[] {
+  const all = Object.entries(sites).map(([key, count]) => {
+    const [activity = '', name = ''] = JSON.parse(key) as string[];
+    return { activity, row: [name, count] as const };
+  });
+  return groupsOf(all, ({ activity }) => activity)
+    .map((same) =>
+      tableOf(
+        same[0].activity,
+        same.map(({ row }) => row),
+      ),
+    )
+    .sort((a, b) => b.rows.length - a.rows.length);
+}
+
+function plotsOfSearch(shards: readonly (readonly GrowthSample[])[]): Plot[] {
+  const plot = (title: string, field: keyof GrowthSample): Plot => ({
+    title,
+    curves: shards.map((samples) => [
+      [0, 0],
+      ...samples.map((one): Point => [one.milliseconds * 1e6, one[field] ?? 0]),
+    ]),
+  });
+  return [plot('Trials', 'trials'), plot('Distinct crash sites', 'sites'), plot('Functions reached', 'functions')];
+}
+
+function plotsOfRun(history: History): Plot[] {
+  const moments = Array.from({ length: pointsOfRun + 1 }, (_, step) => (history.endedAt * step) / pointsOfRun);
+  const plot = (title: string, times: readonly Nanos[]): Plot => ({
+    title,
+    curves: [moments.map((moment) => [moment, times.filter((at) => at <= moment).length])],
+  });
+  const faults = injectedFaults(history).filter(({ nemesis }) => nemesis !== hookFault);
+  return [
+    plot(
+      'Rounds',
+      episodesOf(history).map(({ from }) => from),
+    ),
+    plot(
+      'Faults',
+      faults.map(({ from }) => from),
+    ),
+    plot(
+      'Successful operations',
+      history.operations.filter(isOk).map(({ calledAt }) => calledAt),
+    ),
+  ];
+}
+
+function checksOf({ shown, measurements = [], exemptions }: TestResult): string[] {
+  const checkers = (shown?.verdicts ?? []).filter(({ abstained, checker }) => !abstained && checker !== 'situation');
+  return [
+    ...(checkers.length === 0 ? [] : [`Checkers: ${checkers.map(({ checker }) => `\`${checker}\``).join(', ')}.`]),
+    ...measurements.map(({ name, value, unit, seed }) => {
+      const worst = unit === 'time' ? durationText(value) : `${formatCount(value)} ${unit}`;
+      return `The worst value for \`${name}\` was ${worst}, on seed ${seedText(seed)}.`;
+    }),
+    ...(exemptions === undefined ? [] : [`Not reported, because of an exemption: ${describeExemptions(exemptions)}.`]),
+  ];
+}
