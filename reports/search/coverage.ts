@@ -69,7 +69,7 @@ export function coveragePage(finding: Finding, result: TestResult): CoveragePage
       ? `Over real time${shards > 1 ? `, with a line for each of ${shards} shards` : ''}.`
       : "Over the run's time.",
     plots: plots.filter(({ curves }) =>
-      curves.some((curve) => curve.length > 1 && curve.some(([, count]) => count > 0)),
+      curves.some((curve) => curve.length > 2 && curve.some(([, count]) => count > 0)),
     ),
     tables: Object.entries(others)
       .map(([title, items]) => tableOf(title, Object.entries(items)))

@@ -5,7 +5,7 @@ import { type Interval, injectedFaults } from '../../harness/core/measure/phases
 import { hookFault } from '../../harness/core/model/steps.ts';
 import type { Fault, History, Nanos, NodeId, Observation } from '../../harness/core/model/types.ts';
 import { faultText, visible } from '../text.ts';
-import { nodeLanes } from '../timeline/node-lanes.ts';
+import { type NodeLane, nodeLanes } from '../timeline/node-lanes.ts';
 import type { Entry } from '../waterfall/entries.ts';
 
 export interface Lane {
@@ -32,50 +32,55 @@ export interface Excerpt extends Interval {
 
 /** The line of roles shows these already. */
 const takeNodesAway = ['kill', 'power', 'stop', 'pause', 'crash-point'];
-const maxLabel = 44;
+const maxLabel = 56;
 
 export const operationId = ({ operation }: Entry): string => `op${operation?.index}`;
 
-/** What concerns all nodes has a lane of its own, which comes last. */
+/** After the nodes come the brokers and databases that had a fault, and then what concerns all nodes. */
 export function lanesOf(history: History, { end, evidence, outage, ...window }: Excerpt): Lane[] {
   const { nodes } = history.header;
-  const faults = injectedFaults(history).filter(({ nemesis, from }) => from <= end && !takeNodesAway.includes(nemesis));
-  const isShared = (fault: Fault): boolean =>
-    !fault.nodes.some((node) => nodes.includes(node)) || (nodes.length > 1 && fault.nodes.length >= nodes.length);
-  const faultBar = (fault: Fault): Bar => ({
-    kind: fault.nemesis === hookFault ? 'hook' : 'fault',
-    from: fault.from,
-    to: fault.until ?? history.endedAt,
-    label: fault.nemesis === hookFault ? fault.what : faultText(fault),
-  });
+  const overlaps = ({ from, to }: Interval): boolean => from <= window.to && to >= window.from;
   const shown = (bars: readonly Bar[]): Bar[] =>
     bars
-      .filter(({ from, to }) => from <= window.to && to >= window.from)
+      .filter(overlaps)
       .map((bar) => ({ ...bar, label: visible(truncate(bar.label, maxLabel)) }))
       .sort((a, b) => a.from - b.from);
-  const absences = nodeLanes(history).flatMap(({ node, spans }) =>
-    spans.flatMap(({ kind, from, to, label }) =>
-      kind === 'down' || kind === 'paused'
-        ? { node, bar: { kind, from, to, label: label.replace(/^power-/, 'power ') } }
-        : [],
-    ),
-  );
-  const lanes = nodes.map((name): Lane => {
-    const away = absences.filter(({ node }) => node === name).map(({ bar }) => bar);
-    const own = faults.filter((fault) => !isShared(fault) && fault.nodes.includes(name));
-    const operations = evidence.filter(({ node }) => node === name);
-    return {
-      name,
-      roles: shown(rolesOf(history, name, away)),
-      bars: shown([...own.map(faultBar), ...operations.map(operationBar)]),
-    };
+  const faults = injectedFaults(history).filter(({ from }) => from <= end);
+  const isShared = (fault: Fault): boolean =>
+    fault.nodes.length === 0 || (nodes.length > 1 && nodes.every((node) => fault.nodes.includes(node)));
+  const barsOf = (some: readonly Fault[]): Bar[] => some.map((fault) => faultBar(fault, history));
+  const faultsOn = (name: string): Fault[] => faults.filter((fault) => !isShared(fault) && fault.nodes.includes(name));
+  const isNotInRoles = ({ nemesis }: Fault): boolean => !takeNodesAway.includes(nemesis);
+  const spans = nodeLanes(history);
+  const ofNodes = nodes.map((name): Lane => {
+    const operations = evidence.filter(({ node }) => node === name).map(operationBar);
+    const absences = spans.filter(({ node }) => node === name).flatMap(absencesIn);
+    const bars = [...barsOf(faultsOn(name).filter(isNotInRoles)), ...operations];
+    return { name, roles: shown(rolesOf(history, name, absences)), bars: shown(bars) };
   });
-  const shared = shown([
-    ...faults.filter(isShared).map(faultBar),
-    ...(outage ? [{ ...outage, kind: 'wrong' as const }] : []),
-  ]);
-  return shared.length === 0 ? lanes : [...lanes, { name: 'all', roles: [], bars: shared }];
+  const helpers = new Set(faults.flatMap((fault) => fault.nodes).filter((name) => !nodes.includes(name)));
+  const ofAll = barsOf(faults.filter(isShared).filter(isNotInRoles));
+  const others = [
+    ...[...helpers].map((name) => ({ name, roles: [], bars: shown(barsOf(faultsOn(name))) })),
+    { name: 'all', roles: [], bars: shown(outage ? [...ofAll, { ...outage, kind: 'wrong' }] : ofAll) },
+  ];
+  return [...ofNodes, ...others.filter(({ bars }) => bars.length > 0)];
 }
+
+const absencesIn = ({ spans }: NodeLane): Bar[] =>
+  spans.flatMap(({ kind, from, to, label }) =>
+    kind === 'down' || kind === 'paused' ? { kind, from, to, label: label.replace(/^power-/, 'power ') } : [],
+  );
+
+const faultBar = (fault: Fault, { endedAt }: History): Bar => ({
+  kind: fault.nemesis === hookFault ? 'hook' : 'fault',
+  from: fault.from,
+  to: fault.until ?? endedAt,
+  label: fault.nemesis === hookFault ? hookLabel(fault) : faultText(fault),
+});
+
+/** Shortens `snapshot at n2; refused: HTTP 503` to `snapshot; refused`. */
+const hookLabel = ({ what }: Fault): string => what.replace(/ at [^ ;]+(;[^:]*)?.*$/s, '$1');
 
 const operationBar = (entry: Entry): Bar => ({
   kind: entry.isWrong ? 'wrong' : (entry.outcome ?? 'info'),

@@ -61,7 +61,7 @@ export interface Case {
 }
 
 /** The characters of logs, operations and states for all cases together. They compress to about a tenth. */
-const maxCharacters = 600_000;
+const maxCharacters = 500_000;
 
 /** False for the sequences of a library and for the runs of 0.11.0, which have no steps to tell. */
 export function isSearchOfRounds({ tests: [result, another] }: Finding): boolean {
@@ -111,8 +111,10 @@ function summaryOf(finding: Finding, result: TestResult, cases: readonly Case[])
   const runs = plural(tried, search === undefined ? 'run' : 'trial');
   if (outcome === 'PASS') return `No violation in ${runs}.`;
   const failures = cases.filter(({ anomaly }) => anomaly !== undefined).length;
-  if (violationOf(finding) !== undefined)
-    return cases.length === 1 ? undefined : `${plural(failures, 'distinct failure')} in ${runs}.`;
+  if (violationOf(finding) !== undefined) {
+    const undecided = inconclusive > 0 ? `, and ${formatCount(inconclusive)} without a verdict` : '';
+    return cases.length === 1 ? undefined : `${plural(failures, 'distinct failure')} in ${runs}${undecided}.`;
+  }
   // The cases give the reasons.
   const isExplained =
     outcome === 'INCONCLUSIVE' && cases.some(({ sentence }) => because.includes(sentence.slice(1, -1)));

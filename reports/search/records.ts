@@ -47,6 +47,7 @@ const timestamp = /^\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d([.,]\d+)?(Z| UTC)?\s
 
 export function recordsOf({ history, stored, files, limit }: ToldRun, rows: readonly Row[]): Records {
   const { header, events, operations, calls = [] } = history;
+  const logs = stored?.trace.logs ?? [];
   // A long lead-up has many steps, and must not crowd out its evidence.
   const rankOf = (at: Nanos): number =>
     rows.reduce((least, row) => Math.min(least, Math.abs(row.at - at) * (row.kind === 'step' ? 4 : 1)), Infinity);
@@ -58,8 +59,10 @@ export function recordsOf({ history, stored, files, limit }: ToldRun, rows: read
     return { name, lines: withGaps(sorted, new Set(kept)) };
   };
   const hasOwnClocks = history.faults.some(({ nemesis }) => nemesis === 'clock');
-  const nodes = header.nodes.map((node): NodeRecords => {
-    const printed = (stored?.trace.logs ?? []).filter((line) => line.node === node);
+  // A broker or a database is no node, but has a log.
+  const names = [...new Set([...header.nodes, ...logs.map(({ node }) => node)])];
+  const nodes = names.map((node): NodeRecords => {
+    const printed = logs.filter((line) => line.node === node);
     const lines = [
       ...events.filter((event) => event.node === node && event.kind !== 'note').map(eventLine),
       ...printed.map(({ at, text }) => ({ at, text: visible(hasOwnClocks ? text : text.replace(timestamp, '')) })),
@@ -72,7 +75,7 @@ export function recordsOf({ history, stored, files, limit }: ToldRun, rows: read
       rankOf: ({ from, to }) =>
         rows.some(({ at }) => from <= at && at <= to) ? 0 : Math.min(rankOf(from), rankOf(to)),
     });
-    return { ...logOf(node, lines, shares.logs / header.nodes.length), states, file: files?.[node] };
+    return { ...logOf(node, lines, shares.logs / names.length), states, file: files?.[node] };
   });
   const traffic = [
     logOf('Operations of all clients', operations.map(operationLine), shares.operations),

@@ -7,9 +7,10 @@ import type { History, Nanos, NodeId, Operation } from '../../harness/core/model
 import type { Anomaly } from '../../harness/core/model/verdict.ts';
 import { type LeadUp, leadUpOf, startOfEvidence } from '../../harness/core/search/lead-up.ts';
 import type { NodeStacks } from '../../harness/core/trace/stacks.ts';
+import type { TracedRequest } from '../../harness/core/trace/trace.ts';
 import { isOutage } from '../outage.ts';
 import { durationText, sentence, visible } from '../text.ts';
-import type { Stored } from '../trace/stored.ts';
+import { noTrace, type Stored } from '../trace/stored.ts';
 import { type Entry, entriesOf } from '../waterfall/entries.ts';
 import { type Lane, lanesOf, operationId } from './lanes.ts';
 import { type Records, recordsOf } from './records.ts';
@@ -53,22 +54,25 @@ export interface ToldRun {
 
 /** Of a longer proof, such as the failed requests of an outage, this many operations are told at each end. */
 const operationsAtEachEnd = 4;
-const maxValueLength = 2000;
+const maxRequests = 5;
+const maxDetail = 1000;
 /** The timeline goes on for this share of its length, so that a role that began just before the end has room for its label. */
 const afterEnd = 0.08;
 
 export function caseTrace(run: ToldRun): CaseTrace {
   const { history, inspect } = run;
+  const { requests, omissions } = run.stored?.trace ?? noTrace;
   const anomaly = run.anomaly ?? { name: '', because: '', operations: [] };
   const leadUp = leadUpOf(history, playedRoundsOf(history) ?? [], anomaly);
   const proof = entriesOf(history, anomaly).filter(({ kind, from }) => kind === 'operation' && from <= leadUp.at);
-  // No one request of an outage is wrong.
-  const evidence = endsOf(isOutage(anomaly) ? proof.map((entry) => ({ ...entry, isWrong: false })) : proof);
+  const evidence = endsOf(proof.map((entry) => ({ ...entry, isWrong: showsIn(entry, anomaly, leadUp.at) })));
   const since = startOfEvidence(history, anomaly);
   const from = Math.min(leadUp.rounds[0]?.from ?? 0, evidence[0]?.from ?? since, since);
   const to = Math.max(leadUp.at, Math.min(history.endedAt, leadUp.at + Math.round(afterEnd * (leadUp.at - from))));
   const outage = isOutage(anomaly) ? { from: since, to: leadUp.at, label: anomaly.name } : undefined;
-  const rows = [...rowsOf(leadUp), ...evidence.map(operationRow)].sort((a, b) => a.at - b.at);
+  const rows = [...rowsOf(leadUp), ...evidence.map((entry) => operationRow(entry, requests))].sort(
+    (a, b) => a.at - b.at,
+  );
   rows.push(endRow(leadUp, run.anomaly !== undefined));
   const leftOut = proof.length - evidence.length;
   return {
@@ -78,6 +82,9 @@ export function caseTrace(run: ToldRun): CaseTrace {
     remarks: [
       ...(run.anomaly === undefined ? [] : leadUp.remarks.map(visible)),
       ...(leftOut > 0 ? [`The evidence has ${leftOut} more operations between these.`] : []),
+      ...(omissions.some(({ kind }) => kind === 'log line')
+        ? ['The logs were too large, and the run has not kept all of their lines.']
+        : []),
       ...(run.stored?.problem === undefined ? [] : [sentence(run.stored.problem)]),
     ],
     lanes: lanesOf(history, { from, to, end: leadUp.at, evidence, outage }),
@@ -89,10 +96,16 @@ export function caseTrace(run: ToldRun): CaseTrace {
 }
 
 const effectsOf = (history: History): CaseTrace['faults'] =>
-  injectedFaults(history).flatMap(({ nemesis, from, until = history.endedAt, struck }) => {
-    const effect = visible(truncate(struck.map(({ how }) => how).join('; '), 300));
-    return effect === '' ? [] : { nemesis, from, to: until, effect };
+  injectedFaults(history).map(({ nemesis, from, until = history.endedAt, struck, what }) => {
+    const effect = visible(truncate(struck.map(({ how }) => how).join('; ') || what, 300));
+    return { nemesis, from, to: until, effect };
   });
+
+/** Whether the violation showed in this operation. No one request of an outage is wrong. */
+function showsIn({ operation, to, isWrong = false }: Entry, anomaly: Anomaly, at: Nanos): boolean {
+  if (anomaly.counterexample !== undefined) return isWrong;
+  return !isOutage(anomaly) && to >= at && anomaly.operations.includes(operation?.index ?? -1);
+}
 
 function endsOf(proof: readonly Entry[]): Entry[] {
   const wrong = proof.find(({ isWrong }) => isWrong);
@@ -114,21 +127,33 @@ const rowsOf = ({ rounds }: LeadUp): Row[] =>
     ),
   ]);
 
-const operationRow = (entry: Entry): Row => ({
+const operationRow = (entry: Entry, requests: readonly TracedRequest[]): Row => ({
   id: operationId(entry),
   kind: 'operation',
   at: entry.from,
   mark: `#${entry.operation?.index}`,
   text: visible(`${entry.text} at ${entry.node} → ${entry.result?.replace(/^→ /, '')}`),
   isWrong: entry.isWrong === true,
-  ...(entry.operation && { details: detailsOf(entry.operation) }),
+  ...(entry.operation && { details: detailsOf(entry.operation, requests) }),
 });
 
-function detailsOf({ process, calledAt, returnedAt, input, completion }: Operation): string {
+function detailsOf(operation: Operation, requests: readonly TracedRequest[]): string {
+  const { index, process, calledAt, returnedAt, input, completion } = operation;
   const end = returnedAt === undefined ? 'got no answer' : `waited ${durationText(returnedAt - calledAt)}`;
-  const values = truncate(JSON.stringify({ input, ...completion }), maxValueLength);
-  return visible(`client ${process} ${end}: ${values}`);
+  const lines = [
+    `client ${process} ${end}: ${JSON.stringify({ input, ...completion })}`,
+    ...requests
+      .filter((request) => request.operation === index)
+      .slice(-maxRequests)
+      .map(requestLine),
+  ];
+  return visible(lines.map((line) => truncate(line, maxDetail)).join('\n'));
 }
+
+const requestLine = ({ to, method, path, body, status, error, responseBody }: TracedRequest): string =>
+  [`${to}:`, method, path, body?.text, '→', status ?? error ?? 'no response', responseBody?.text.trim()]
+    .filter(Boolean)
+    .join(' ');
 
 const endRow = ({ at, aftermath }: LeadUp, isWrong: boolean): Row => ({
   id: 'end',

@@ -26,8 +26,8 @@ describe.each(storedSearches)('the stored search $record', (search) => {
   it('is reported with the steps of its failure', async () => {
     expect(await runCli(folder, ['report', restored])).toMatchObject({ code: 0, err: '' });
     const page = (name: string): string => readFileSync(join(restored, `${name}.html`), 'utf8');
-    expect(page('unsynced-generated')).toContain('The steps of round 1');
-    expect(page('synced-generated')).toMatch(/0 of \d+ trials failed/);
+    expect(page('unsynced-generated')).toContain('Round 1 (');
+    expect(page('synced-generated')).toMatch(/No violation in \d+ trials/);
     expect(page('index')).toContain('unsynced/generated');
   });
 });

@@ -73,10 +73,18 @@ function EvidenceList({
   </ul>` as VNode;
 }
 
-export function Steps({ counterexample, byIndex }: { counterexample: Counterexample; byIndex: ByIndex }): VNode {
+/** @param cap the number of earlier steps that can be unfolded */
+export function Steps({
+  counterexample,
+  byIndex,
+  cap = 200,
+}: {
+  counterexample: Counterexample;
+  byIndex: ByIndex;
+  cap?: number;
+}): VNode {
   const { stations, state, blocked, model, key } = counterexample;
   const hidden = Math.max(0, stations.length - shownSteps);
-  const cap = 200;
   const item = (step: Counterexample['stations'][number], position: number): VNode =>
     html`<li><span class="number-mark">${position + 1}</span><div>${operationLine(byIndex, step.operation)}
       <div class="state">state after: <code>${visible(step.state)}</code></div></div></li>` as VNode;

@@ -1,4 +1,4 @@
-/** The nodes at one moment: the faults in effect, their states side by side, their stacks, and their logs around that time. */
+/** The nodes at one moment: their states side by side, their stacks, their logs around that time, and the faults in effect. */
 
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
@@ -12,6 +12,8 @@ import { commandLine } from './command.ts';
 import { type Moment, timeId } from './moments.ts';
 
 const linesAtFirst = { before: 5, after: 2 };
+/** Enough for an error with a short stack trace. */
+const linesOfCrash = { before: 16, after: 2 };
 const moreLines = 20;
 const openFields = 12;
 /** A sample that is older is shown with its age, because roles can change in less time than lies between two samples. */
@@ -24,10 +26,14 @@ export function Nodes({ trace, moment }: { trace: CaseTrace; moment: Moment }): 
   return html`<section class="nodes" aria-label="The nodes at the chosen moment">
     <h2 aria-live="polite">The nodes at ${timestampText(at)}</h2>
     ${row?.details && html`<p class="effect"><b>${row.mark}</b> ${row.details}</p>`}
-    ${faults.map(({ nemesis, effect }) => html`<p class="effect fault"><b>${nemesis}</b> ${effect}</p>`)}
     <${States} trace=${trace} at=${at} />
     ${stacks.map((one) => stacksOf(one, at))}
     ${trace.nodes.map((node) => html`<${Lines} key=${`${id} ${node.name}`} log=${node} at=${at} heading=${`Log of ${node.name}`} />`)}
+    ${
+      faults.length > 0 &&
+      html`<details key="faults"><summary><h3>What the faults did</h3></summary>
+        ${faults.map(({ nemesis, effect }) => html`<p class="effect"><b>${nemesis}</b> ${effect}</p>`)}</details>`
+    }
     ${trace.traffic.map((log) => html`<details><summary><h3>${log.name}</h3></summary><${Lines} key=${id} log=${log} at=${at} /></details>`)}
     ${trace.inspect && html`<h3>Stacks and data folders</h3>${commandLine('', `${trace.inspect} --at ${row?.kind === 'step' ? id : timeId(at)}`)}`}
   </section>` as VNode;
@@ -35,7 +41,7 @@ export function Nodes({ trace, moment }: { trace: CaseTrace; moment: Moment }): 
 
 function States({ trace, at }: { trace: CaseTrace; at: Nanos }): unknown {
   const [isWhole, setWhole] = useState(false);
-  const columns = trace.nodes.map((node) => columnOf(node, trace, at));
+  const columns = trace.nodes.filter(({ states }) => states.length > 0).map((node) => columnOf(node, trace, at));
   const names = [...new Set(columns.flatMap(({ fields }) => [...fields.keys()]))];
   if (names.length === 0) return null;
   const shown = isWhole ? names : names.slice(0, openFields);
@@ -55,8 +61,9 @@ function columnOf({ name, states }: NodeRecords, { lanes }: CaseTrace, at: Nanos
 }
 
 function Lines({ log: { name, lines, file }, at, heading }: { log: Log; at: Nanos; heading?: string }): unknown {
-  const [{ before, after }, setShown] = useState(linesAtFirst);
   const now = lines.findLastIndex((line) => line.at <= at) + 1;
+  const hasCrashed = lines.slice(Math.max(0, now - 2), now).some((line) => line.isRemark && /^crashed/.test(line.text));
+  const [{ before, after }, setShown] = useState(hasCrashed ? linesOfCrash : linesAtFirst);
   // A button that was disabled or removed would lose the keyboard's focus.
   const more = (text: string, hasMore: boolean, shown: typeof linesAtFirst): unknown =>
     html`<button class="link needs-js" aria-label=${`${text}: ${name}`} aria-disabled=${!hasMore} onClick=${() => setShown(shown)}>${text}</button>`;
@@ -74,7 +81,7 @@ function Lines({ log: { name, lines, file }, at, heading }: { log: Log; at: Nano
 
 const stacksOf = ({ node, at, groups, missing }: NodeStacks, chosen: Nanos): unknown =>
   html`<h3>Stacks of ${node}${at !== chosen && ` at ${timestampText(at)}`}</h3>
-    ${missing && html`<p class="quiet">${visible(missing)}</p>`}${groups.map(groupOf)}`;
+    ${missing && html`<p class="stack quiet">${visible(missing)}</p>`}${groups.map(groupOf)}`;
 
 /** Every waiting thread ends in these, so they do not tell one from another. */
 const ofRuntime = /^(runtime|sync|syscall|internal)[./]/;

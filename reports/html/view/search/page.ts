@@ -20,7 +20,8 @@ export function SearchView({ page }: { page: SearchPage }): VNode {
   const only = summary === undefined ? cases[0] : undefined;
   const failures = cases.filter(({ anomaly }) => anomaly !== undefined);
   const undecided = cases.slice(failures.length);
-  const fold = (one: Case): VNode => foldedCase(one, cases.indexOf(one));
+  // An open failure would push the others out of sight.
+  const fold = (one: Case): VNode => foldedCase(one, cases.indexOf(one), failures.length <= 1 && one === cases[0]);
   const unlisted = page.undecided - undecided.length;
   return html`<main class="static search">
     <header class=${`verdict ${statusClass(status)}`}>
@@ -48,9 +49,9 @@ export function SearchView({ page }: { page: SearchPage }): VNode {
   </main>` as VNode;
 }
 
-function foldedCase(one: Case, position: number): VNode {
+function foldedCase(one: Case, position: number, isOpen: boolean): VNode {
   const { status, label, sentence } = one;
-  return html`<details class=${`case ${statusClass(status)}`} open=${position === 0}>
+  return html`<details class=${`case ${statusClass(status)}`} open=${isOpen}>
     <summary><span class="glyph" aria-hidden="true">${statusGlyph(status)}</span>
       <span>${withCode(sentence)} <span class="quiet">${label}</span></span></summary>
     ${originOf(one)}${detailsOf(one, position)}</details>` as VNode;
@@ -84,7 +85,7 @@ function proofOf({ anomaly, history }: Case): unknown {
   const { counterexample } = anomaly ?? {};
   return (
     counterexample &&
-    part('Why no order of the operations is valid', html`<${Steps} ...${{ counterexample, byIndex }} />`)
+    part('Why no order of the operations is valid', html`<${Steps} ...${{ counterexample, byIndex }} cap=${20} />`)
   );
 }
 

@@ -47,13 +47,14 @@ export function Timeline({ trace, moment, width, choose }: Props): VNode {
         <svg width=${axis.width + 2 * size.margin} height=${height} onClick=${point} aria-hidden="true">
           <g transform=${`translate(${size.margin})`}>${drawing}
             <path class="cursor" d=${`M${cursor},${size.head - 6}V${height - size.line}`} /></g></svg></div></div>
-    <p class="hint">Short intervals are stretched. Choose a step or any moment: click it, or press <kbd>↑</kbd> <kbd>↓</kbd> in the list and <kbd>←</kbd> <kbd>→</kbd> on the timeline.</p>` as unknown as VNode;
+    <p class="hint">Short intervals are stretched${axis.width > width - namesWidth && ', and the timeline scrolls sideways'}. Choose a step or any moment: click it, or press <kbd>↑</kbd> <kbd>↓</kbd> in the list and <kbd>←</kbd> <kbd>→</kbd> on the timeline.</p>` as unknown as VNode;
 }
 
 function layOut({ from, to, rows, lanes }: CaseTrace, room: number) {
   const ends = lanes.flatMap(({ roles, bars }) => [...roles, ...bars]).flatMap((bar) => [bar.from, bar.to]);
   const times = [from, to, ...rows.map(({ at }) => at), ...ends.filter((at) => from < at && at < to)];
-  const axis = stretchedAxis(times, Math.floor(room) - 2 * size.margin);
+  const steps = rows.filter(({ kind }) => kind === 'step' || kind === 'end');
+  const axis = stretchedAxis(times, Math.max(Math.floor(room) - 2 * size.margin, steps.length * size.badge));
   let bottom = size.head;
   const placed = lanes.map((lane) => {
     const top = bottom;
@@ -66,14 +67,13 @@ function layOut({ from, to, rows, lanes }: CaseTrace, room: number) {
   );
   const rule = (y: number): unknown =>
     html`<path class="rule" d=${`M${-size.margin},${y}H${axis.width + size.margin}`} />`;
-  const drawing = html`${stepsOf(rows, axis, bottom)}${rule(bottom)}${ticksOf(axis, bottom)}
+  const drawing = html`${stepsOf(steps, axis, bottom)}${rule(bottom)}${ticksOf(axis, bottom)}
     ${placed.map(({ top, shapes }) => html`${rule(top)}<g transform=${`translate(0,${top + 7})`}>${shapes}</g>`)}`;
   return { axis, height: bottom + size.line, names, drawing };
 }
 
 /** Steps that are close move apart, and a line leads from each to its time. */
-function stepsOf(rows: CaseTrace['rows'], axis: StretchedAxis, bottom: number): unknown[] {
-  const steps = rows.filter(({ kind }) => kind === 'step' || kind === 'end');
+function stepsOf(steps: CaseTrace['rows'], axis: StretchedAxis, bottom: number): unknown[] {
   const places: number[] = [];
   for (const [position, { at }] of steps.entries()) {
     const latest = axis.width - (steps.length - 1 - position) * size.badge;
@@ -82,7 +82,7 @@ function stepsOf(rows: CaseTrace['rows'], axis: StretchedAxis, bottom: number): 
   return steps.map(
     ({ id, at, mark, isWrong }, position) => html`<g class=${isWrong ? 'pin wrong' : 'pin'}>
       <path d=${`M${places[position]},22L${axis.x(at)},${size.head - 2}V${bottom}`} />
-      <g data-row=${id}><circle cx=${places[position]} cy="13" r="10" /><text x=${places[position]} y="17">${mark}</text></g></g>`,
+      <g data-row=${id}><circle cx=${places[position]} cy="13" r="10" /><text x=${places[position]} y="17" textLength=${mark.length > 2 ? 16 : undefined} lengthAdjust="spacingAndGlyphs">${mark}</text></g></g>`,
   );
 }
 
@@ -100,7 +100,9 @@ function ticksOf(axis: StretchedAxis, y: number): unknown[] {
 
 /** The roles take the first line. Each other bar takes the first line that has room for it and its label. */
 function laneOf({ roles, bars }: Lane, axis: StretchedAxis): { lines: number; shapes: unknown[] } {
-  const shapes = roles.map((bar) => {
+  // A restart may take no time, and the next role would cover it.
+  const inOrder = roles.toSorted((a, b) => Number(a.kind === 'down') - Number(b.kind === 'down'));
+  const shapes = inOrder.map((bar) => {
     const { left, length } = extentOf(bar, axis);
     const room = Math.floor((length - 8) / size.character);
     return shapeOf(bar, { left, length, line: 0, label: room < 4 ? '' : truncate(bar.label, room), labelAt: left + 5 });
