@@ -1,31 +1,40 @@
-// Creates the README's two screenshots. Requires `chromium`.
-// Usage: node scripts/picture.mjs <the page of kv/split-brain in examples/raft> <the page of oscar/races in bench/published/applications/oscar>
+// Creates a screenshot of the docs from a page of a report. Requires `chromium`.
+// Usage: node scripts/picture.mjs <name> <page>
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { chromium } from 'playwright-core';
 
-const [raft, oscar] = process.argv.slice(2);
-if (oscar === undefined) throw new Error('Give two reports: kv-split-brain-docker.html and oscar-races-docker.html.');
+/** Each gives the first and the last element of its picture. */
+const pictures = {
+  // service/generated, after `npm run bench -- planted read-before-no-op --seeds 1`
+  search: (page) => [page.locator('main.live .chart'), page.locator('.rows')],
+  // kv/split-brain in examples/raft
+  'stale-read': (page) => Array(2).fill(page.locator('main.live .waterfall').first()),
+  // oscar/races in bench/published/applications/oscar
+  report(page) {
+    const finding = page.locator('main.live .comparison', { hasText: 'basket_basket got 2 rows' }).first();
+    return [finding, finding.locator('.brief')];
+  },
+};
 
-const width = 1000;
+const [name, file] = process.argv.slice(2);
+if (file === undefined || !Object.hasOwn(pictures, name))
+  throw new Error(`Give the name of a picture (${Object.keys(pictures).join(', ')}) and the page of a report.`);
+
+// The page of a search has two columns, and more text, which would make a large file.
+const [width, deviceScaleFactor] = name === 'search' ? [1200, 1] : [1000, 1.5];
 const browser = await chromium.launch({
   executablePath: chromiumPath(),
-  args: ['--no-sandbox', '--disable-background-networking'],
+  args: ['--no-sandbox', '--disable-background-networking', '--disable-lcd-text'],
 });
 try {
   const page = await browser.newPage({
     viewport: { width, height: 900 },
-    deviceScaleFactor: 1.5,
+    deviceScaleFactor,
     colorScheme: 'light',
   });
-
-  await page.goto(pathToFileURL(raft).href);
-  const timeline = page.locator('main.live .waterfall').first();
-  await save('stale-read.png', timeline, timeline);
-
-  await page.goto(pathToFileURL(oscar).href);
-  const finding = page.locator('main.live .comparison', { hasText: 'basket_basket got 2 rows' }).first();
-  await save('report.png', finding, finding.locator('.brief'));
+  await page.goto(pathToFileURL(file).href);
+  await save(`${name}.png`, ...pictures[name](page));
 } finally {
   await browser.close();
 }
