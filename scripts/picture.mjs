@@ -25,7 +25,7 @@ if (file === undefined || !Object.hasOwn(pictures, name))
 const [width, deviceScaleFactor] = name === 'search' ? [1200, 1] : [1000, 1.5];
 const browser = await chromium.launch({
   executablePath: chromiumPath(),
-  args: ['--no-sandbox', '--disable-background-networking', '--disable-lcd-text'],
+  args: ['--no-sandbox', '--disable-background-networking'],
 });
 try {
   const page = await browser.newPage({

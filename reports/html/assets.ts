@@ -21,6 +21,8 @@ export interface Assets {
 /** The file with the script that the abridged pages of a run share. */
 export const appName = 'pitchpole-report.js';
 
+const bundledName = 'assets.json';
+
 let loaded: Assets | undefined;
 
 export function assets(): Assets {
@@ -29,15 +31,13 @@ export function assets(): Assets {
 }
 
 function read(): Assets {
-  const file = (name: string): string => readFileSync(new URL(name, import.meta.url), 'utf8');
+  const file = new URL(bundledName, import.meta.url);
   try {
-    const traced = { script: file('./traced.js'), style: file('./traced.css') };
-    const search = { script: file('./search.js'), style: file('./search.css') };
-    return { script: file('./app.js'), runs: file('./runs.js'), style: file('./app.css'), traced, search };
+    return JSON.parse(readFileSync(file, 'utf8')) as Assets;
   } catch (cause) {
     throw new HarnessError({
       code: 'broken',
-      message: `The report's script ${fileURLToPath(new URL('./app.js', import.meta.url))} is missing.`,
+      message: `The report's script ${fileURLToPath(file)} is missing.`,
       hint: 'Run `npm run build` in the repository, or install the package again.',
       cause,
     });
@@ -80,12 +80,6 @@ function bundle(sources: URL): Assets {
 export function writeAssets(sources: URL, folder: URL): Assets {
   const built = bundle(sources);
   mkdirSync(folder, { recursive: true });
-  writeFileSync(new URL('app.js', folder), built.script);
-  writeFileSync(new URL('runs.js', folder), built.runs);
-  writeFileSync(new URL('app.css', folder), built.style);
-  writeFileSync(new URL('traced.js', folder), built.traced.script);
-  writeFileSync(new URL('traced.css', folder), built.traced.style);
-  writeFileSync(new URL('search.js', folder), built.search.script);
-  writeFileSync(new URL('search.css', folder), built.search.style);
+  writeFileSync(new URL(bundledName, folder), JSON.stringify(built));
   return built;
 }

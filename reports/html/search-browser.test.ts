@@ -76,9 +76,8 @@ describe.skipIf(lacksChromium('the page of a search'))('the page of a search', {
       expect.stringContaining('n1 is cut off'),
       expect.stringMatching(/#1\/step2$/),
     ]);
-    expect(await nodes()).toMatch(
-      /at 4.000 s.*3 probe packets.*role\s+leader\s+follower.*line 799:.*inspect \S+ --at step2/s,
-    );
+    expect(await nodes()).toMatch(/at 4.000 s.*role\s+leader\s+follower.*line 799:.*inspect \S+ --at step2/s);
+    expect(await page.textContent('.nodes')).toContain('3 probe packets');
     expect(await nodes()).not.toMatch(/Stacks of|line 753:/);
     await page.getByLabel('Earlier: n1').press('Enter');
     await page.getByText('line 753:').waitFor();

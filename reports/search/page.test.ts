@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import type { Finding } from '../../harness/core/model/finding.ts';
+import type { Finding, RunResult } from '../../harness/core/model/finding.ts';
 import { fixtureSuite } from '../fixtures.ts';
 import { renderFinding } from '../html/render.ts';
 import { failedRun, searchFinding, secret } from './fixtures.ts';
@@ -32,6 +32,13 @@ it('gives each node a lane with its roles, its faults and its operations of the 
   expect(n1?.roles.map(({ label }) => label)).toEqual(['leader, term 1']);
   expect(n1?.bars.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['fault', 'wrong']));
   expect(n3?.roles.map(({ label }) => label)).toEqual(['follower']);
+});
+
+it('gives a broker or database that had a fault a lane of its own', () => {
+  const { history, ...run } = failedRun(folder) as Required<RunResult>;
+  const faults = history.faults.map((fault) => ({ ...fault, nemesis: 'kill', nodes: ['db'], what: 'killed db' }));
+  const lane = traceOf(searchFinding(1, [{ ...run, history: { ...history, faults } }]))?.lanes.at(-1);
+  expect(lane).toMatchObject({ name: 'db', bars: [{ label: 'killed db' }] });
 });
 
 it('has no value that the trace masks', () => {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { type GrowthSample, withSample } from './growth.ts';
+import { withSample } from './growth.ts';
+import type { GrowthSample } from './trials.ts';
 
 test('a long search keeps a few samples, which are spread over all of its time', () => {
   let samples: GrowthSample[] = [];

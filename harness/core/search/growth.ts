@@ -1,14 +1,6 @@
 /** How the totals of a search grew with real time. A curve that has gone flat says that more time would add little. */
 
-export interface GrowthSample {
-  /** The real time since the search began. */
-  readonly milliseconds: number;
-  readonly trials: number;
-  /** The distinct crash sites that were waited for. */
-  readonly sites: number;
-  /** The functions of the servers that were reached, with each instance of a generic one. Absent if they are not measured. */
-  readonly functions?: number;
-}
+import type { GrowthSample } from './trials.ts';
 
 const maxSamples = 48;
 

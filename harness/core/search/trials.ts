@@ -5,7 +5,6 @@ import type { Nanos } from '../model/types.ts';
 import type { Concern } from '../test/outcome.ts';
 import { defined } from '../util/defined.ts';
 import { addCoverage, describeCoverage, missedGoals, type SearchCoverage } from './coverage.ts';
-import type { GrowthSample } from './growth.ts';
 import { concernsOfSteps, describeStepCounts } from './step-counts.ts';
 
 /** The totals of any number of trials. Nothing is kept per trial, so a long search needs no more memory. */
@@ -39,6 +38,17 @@ export interface SearchTotals extends TrialTotals {
   readonly storedNemeses?: readonly string[];
   /** One series for each shard, because their distinct crash sites and functions cannot be added up. Absent in older results. */
   readonly growth?: readonly (readonly GrowthSample[])[];
+}
+
+/** The totals of a search at one time. */
+export interface GrowthSample {
+  /** The real time since the search began. */
+  readonly milliseconds: number;
+  readonly trials: number;
+  /** The distinct crash sites that were waited for. */
+  readonly sites: number;
+  /** The functions of the servers that were reached, with each instance of a generic one. Absent if they are not measured. */
+  readonly functions?: number;
 }
 
 export const noTrials: TrialTotals = {

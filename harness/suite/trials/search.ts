@@ -13,10 +13,10 @@ import {
 import type { Nanos, Tried } from '../../core/model/types.ts';
 import { triedIn } from '../../core/search/coverage.ts';
 import { failuresIn } from '../../core/search/failures.ts';
-import { type GrowthSample, withSample } from '../../core/search/growth.ts';
+import { withSample } from '../../core/search/growth.ts';
 import type { ProgramCode } from '../../core/search/reached-code.ts';
 import type { Round } from '../../core/search/round.ts';
-import { addTrials, noTrials, type TrialTotals } from '../../core/search/trials.ts';
+import { addTrials, type GrowthSample, noTrials, type TrialTotals } from '../../core/search/trials.ts';
 import { unacceptedIn } from '../../core/test/known.ts';
 import { defined } from '../../core/util/defined.ts';
 import { seedText } from '../../core/util/random.ts';
