@@ -27,7 +27,7 @@ function programPart(code: ProgramCode): unknown {
 function packagePart(one: PackageCode): unknown {
   const { reached, all } = countsOf([one]);
   const files = one.files.filter(({ missed }) => Object.keys(missed).length > 0);
-  return html`<details class="package"><summary><code>${visible(one.name)}</code> <span>${formatCount(all - reached)} of ${formatCount(all)} ${shareBar(all - reached, all)}</span></summary>
+  return html`<details class="package"><summary><code>${visible(one.name)}</code> <span>${formatCount(all - reached)} of ${formatCount(all)} not reached ${shareBar(all - reached, all)}</span></summary>
     ${files.map(({ path, missed }) => html`<p>${path && html`<b>${visible(path.split('/').at(-1) ?? '')}</b> `}<span class="mono">${visible(Object.keys(missed).join(', '))}</span></p>`)}
   </details>`;
 }
