@@ -4,6 +4,7 @@ import type { TracedStore } from '../disks/traced-store.ts';
 import type { Cluster } from '../faults/cluster.ts';
 import type { Recorder } from '../history/history.ts';
 import type { Secrets } from '../secrets/secrets.ts';
+import type { Stop } from '../trace/inside.ts';
 import type { Rules } from './rules.ts';
 import type { Connection, Target } from './target.ts';
 import type { Nanos, NodeId, VariantSettings, WorldKind } from './types.ts';
@@ -66,8 +67,9 @@ export interface CodeWatch {
   add(hits: ProgramHits): void;
 }
 
-/** Lets a trial or a replay observe its simulated programs. None changes the execution. */
+/** Lets a trial or a replay observe its simulated programs. None changes the execution, except for the stacks at a `stop`. */
 export interface TrialProbes {
+  readonly stop?: Stop;
   readonly callLog?: CallLog;
   readonly codeWatch?: CodeWatch;
   readonly watchEvents?: EventWatch;

@@ -22,7 +22,7 @@ export interface RecordMask {
 
 const textFields = new Set([
   ...'error request reply how skipped summary because why remark doubts vacuous notFound statements'.split(' '),
-  ...['reproduction', 'excerpt'],
+  ...['reproduction', 'excerpt', 'stacks'],
 ]);
 const dataFields = new Set('input output key keys values state numbers'.split(' '));
 /** Data with fields of text among it. */

@@ -28,6 +28,7 @@ export async function startWorld({ config, secrets, roles, plan, header, recorde
       holdLogs: config.holdLogs,
       callLog: config.callLog,
       codeWatch: config.codeWatch,
+      stop: config.stop,
     }),
     ...defined({ checksLosses: plan.checksLosses }),
     // It injects no nemesis, but its stubs must record their requests as under steps.

@@ -45,12 +45,16 @@ const switchRates = [0, 20_000, 200_000];
 const stallRates = [0, 100, 1000];
 
 const noDeadline = -1;
+/** A dump takes a few milliseconds, unless a thread keeps its runtime waiting. */
+const dumpTimeout = seconds(2);
 
 export class Container implements RunningProgram {
   readonly usesMicrotasks = false;
   isHealthy = false;
+  /** Is called at intervals of real time while the kernel has the turn, even if a debugger has stopped it. */
+  poll: (() => void) | undefined;
+  readonly system: System;
   private readonly machine: Machine;
-  private readonly system: System;
   private readonly sockets: Sockets;
   private readonly log: CallLog | undefined;
   private readonly processes = new Map<number, Process>();
@@ -59,6 +63,10 @@ export class Container implements RunningProgram {
   private readonly receive: ((text: string) => void) | undefined;
   private isRunPosted = false;
   private deadline = noDeadline;
+  /** The clocks at the last event. A paused program knows nothing of the time since then. */
+  private clocks = { monotonic: 0, wall: 0 };
+  /** The output since `runAlone` was called. */
+  private captured: string | undefined;
   private cancelTimer: Cancel | undefined;
   private cancelCheckTimeout: Cancel | undefined;
 
@@ -73,7 +81,10 @@ export class Container implements RunningProgram {
     const link = new Link(
       tools,
       (notice) => this.take(notice),
-      () => this.measure(),
+      () => {
+        this.poll?.();
+        this.measure();
+      },
     );
     const locks = new Locks();
     const files = new OpenFiles(locks);
@@ -124,6 +135,22 @@ export class Container implements RunningProgram {
     this.system.files.releaseAll();
   }
 
+  /**
+   * Signals a process, and lets only that one run, while the rest of the simulation is stopped. The run must not go on afterwards.
+   * Returns the output up to its exit, or up to a match of `end`.
+   */
+  runAlone(id: number, signal: number, end?: RegExp): string {
+    const { monotonic: start, wall } = this.clocks;
+    this.captured = '';
+    this.system.link.add('isolate', [id, signal]);
+    let time: number | undefined = start;
+    while (time !== undefined && time !== noDeadline && time < start + dumpTimeout) {
+      time = this.runAt(time, wall + time - start);
+      if (!this.processes.has(id) || end?.test(this.captured)) break;
+    }
+    return this.captured;
+  }
+
   private boot(): void {
     const { machine, link, options } = this.system;
     const { random } = machine;
@@ -146,6 +173,8 @@ export class Container implements RunningProgram {
       environment: [],
       auxiliary: new Uint8Array(),
       executable: '',
+      code: [],
+      titleAddress: 0,
       name: '',
       startedAt: this.machine.clock.monotonic(),
       workingFolder,
@@ -185,20 +214,26 @@ export class Container implements RunningProgram {
   }
 
   private run(): void {
-    const { machine, link } = this.system;
+    const { clock } = this.machine;
     this.isRunPosted = false;
-    link.add('run', [machine.clock.monotonic(), Math.round(machine.clock.now())]);
+    const deadline = this.runAt(clock.monotonic(), Math.round(clock.now()));
+    if (deadline !== undefined) this.sleepUntil(deadline);
+  }
+
+  /** Returns when the kernel wants to run again, unless the program has ended. */
+  private runAt(monotonic: number, wall: number): number | undefined {
+    const { machine, link } = this.system;
+    this.clocks = { monotonic, wall };
+    link.add('run', [monotonic, wall]);
     for (let question = link.exchange(); machine.isAlive(); question = link.exchange()) {
-      if (question.type === 'idle') {
-        this.sleepUntil(question.values[0]);
-        return;
-      }
+      if (question.type === 'idle') return question.values[0];
       const reply = this.replyTo(question);
-      if (!machine.isAlive()) return;
+      if (!machine.isAlive()) break;
       if (typeof reply === 'string') link.add(reply);
       else if (typeof reply === 'number') link.add('return', [reply]);
       else link.add('return', [reply.result, reply.address], reply.bytes);
     }
+    return undefined;
   }
 
   /** Filling memory takes real time, so little can be added between two calls. */
@@ -307,7 +342,8 @@ export class Container implements RunningProgram {
 
   private print(stream: 'stdout' | 'stderr', bytes: Buffer): void {
     const text = this.decoders[stream].write(bytes);
-    if (stream === 'stdout' && this.receive !== undefined) this.receive(text);
+    if (this.captured !== undefined) this.captured += text;
+    else if (stream === 'stdout' && this.receive !== undefined) this.receive(text);
     else this.machine.print(stream, text);
   }
 
@@ -322,7 +358,7 @@ export class Container implements RunningProgram {
       this.cancelCheckTimeout?.();
       this.isHealthy = status === 0;
       if (!this.isHealthy) this.scheduleHealthCheck();
-    } else if (id === mainProcess) {
+    } else if (id === mainProcess && this.captured === undefined) {
       if (status !== 0) gaps.failed();
       const signal = status & 0x7f;
       machine.exit(signal === 0 ? status >> 8 : 128 + signal);

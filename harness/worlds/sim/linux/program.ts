@@ -4,6 +4,7 @@ import type { Program } from '../programs/machine.ts';
 import { Container } from './container.ts';
 import { Tree } from './files/tree.ts';
 import { openHost } from './host.ts';
+import { entriesIn, processesIn, threadsIn } from './inside/inside.ts';
 import type { LinuxOptions } from './options.ts';
 
 export interface LinuxProgram extends Program {
@@ -34,6 +35,11 @@ export async function linuxProgram(first: LinuxOptions): Promise<LinuxProgram> {
     description: `${options.command[0]}${options.dataFolder === undefined ? ' without a `dataFolder`' : ''}`,
     // A drive writes a sector completely or not at all, and the logs of databases rely on that.
     diskOptions: { survive: 0.5, tear: 0 },
+    inside: {
+      threads: () => (container === undefined ? [] : threadsIn(container)),
+      processes: () => (container === undefined ? [] : processesIn(container)),
+      files: () => (tree?.dataFolder === undefined ? [] : entriesIn(tree, tree.dataFolder)),
+    },
     start(machine) {
       cpus ??= machine.random.pick(cpuCounts);
       tree ??= new Tree(machine, options, cpus);

@@ -1,5 +1,6 @@
 /** The simulator's share of one running container: what its system calls work on. */
 import type { Random } from '#harness/core/util/random';
+import type { MappedCode } from '../native/gdb.ts';
 import type { Machine } from '../programs/machine.ts';
 import type { Breakpoints } from './coverage/breakpoints.ts';
 import type { Inode } from './files/inode.ts';
@@ -51,9 +52,13 @@ export interface Process {
   /** Of its first thread, in bytes. */
   stackSize: number;
   executable: string;
+  /** Its program first, and then its libraries. */
+  code: readonly MappedCode[];
   /** Of its main thread, in at most 15 bytes. */
   name: string;
   args: readonly string[];
+  /** The address of the first of them, which a program may overwrite with a title. */
+  titleAddress: number;
   environment: readonly string[];
   /** The vector of getauxval(3). */
   auxiliary: Uint8Array;

@@ -1,5 +1,6 @@
 /** A server as a `Program`: a data folder that lasts for the run, and one process at a time. */
 import { acquireDataFolder, type DataFolder } from './data-folder.ts';
+import { insideServer } from './inside.ts';
 import { type ServerCommand, ServerProcess } from './server-process.ts';
 import type { ServerProgram } from './types.ts';
 
@@ -22,6 +23,7 @@ export function createServerProgram(recipe: ServerRecipe): ServerProgram {
     differences,
     isReady: () => folder !== undefined && server?.isListening === true && isServing(folder.path),
     storage: { wipe: () => folder?.reset() },
+    inside: insideServer(() => folder?.path),
     start(machine) {
       machine.after(0, () => {
         try {

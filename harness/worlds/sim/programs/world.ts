@@ -25,6 +25,7 @@ import { type Clients, createClients } from './cluster/clients.ts';
 import { createCluster } from './cluster/cluster.ts';
 import { createLogs } from './cluster/logs.ts';
 import { createService, type Service, type ServiceParts } from './cluster/service.ts';
+import { stoppedRunOf } from './cluster/stop.ts';
 import { serveStubs } from './cluster/stubs.ts';
 import type { Deployment } from './deployment.ts';
 import { createKernel, type KernelOptions } from './kernel.ts';
@@ -47,7 +48,7 @@ export async function createProgramWorld(
   options: WorldOptions & KernelOptions,
   deployment: Deployment,
 ): Promise<ProgramWorld> {
-  const { target, roles, recorder, fork } = options;
+  const { target, roles, recorder, fork, stop } = options;
   const deployed = Object.entries(deployment.programs);
   const missing = Object.keys(roles).find((id) => !Object.hasOwn(deployment.programs, id));
   assert(missing === undefined, `${target.name} has no program for ${missing}`);
@@ -106,6 +107,10 @@ export async function createProgramWorld(
   for (const { id, host } of services)
     if (!host.isClient) host.stalls = drawStalls(kernel.random.split(`stalls:${id}`));
   if (fork !== undefined) scheduler.at(scheduler.now + fork.at, kernel.fork, fork.salt);
+  if (stop !== undefined) {
+    const hosts = services.map(({ host }) => host);
+    scheduler.at(scheduler.now + stop.at, () => stop.look(stoppedRunOf(options, hosts, stop.at)), undefined);
+  }
   const cluster = createCluster(options, services, clients, deployment);
   for (const { id: node, host, isHelper } of services) {
     if (!isHelper && host.up()) recorder.event({ at: 0, node, kind: 'started' });

@@ -5,7 +5,7 @@ import { FileMemory } from '../files/file-memory.ts';
 import type { Inode } from '../files/inode.ts';
 import { canRead, canWrite } from '../files/open-files.ts';
 import { otherFilesOf } from '../files/other-files.ts';
-import type { System } from '../system.ts';
+import type { Process, System } from '../system.ts';
 import { pageSize } from '../x86-64.ts';
 import type { Handlers } from './call.ts';
 
@@ -33,6 +33,7 @@ export const mappingCalls: Handlers = {
     if (!isFile(inode) || inode.original.generate !== undefined) throw new Errno('ENODEV');
 
     const address = mapFile(system, inode, offset, range);
+    noteCode(call.process, inode, offset, { ...range, address });
     if (changesFile) inode.memory?.allowWrites();
     if (isShared)
       system.mappings.add({ process: call.process.id, address, size: roundUp(range.size, pageSize), file, offset });
@@ -74,6 +75,13 @@ export function mapFile(
   machine.spared.read(inode.content, offset, size);
   inode.memory ??= new FileMemory(link, inode, (bytes) => machine.limits.hasSpace(bytes, otherFilesOf(system)));
   return link.perform('map', [address, size, protection, flags, inode.memory.kernelDescriptor, offset]).values[0];
+}
+
+/** Remembers where a file's code is, for a debugger. The real process only knows that it has mapped some part of an image. */
+export function noteCode(process: Process, inode: Inode, offset: number, { address, size, protection }: Range): void {
+  if ((protection & Protection.execute) === 0) return;
+  const others = process.code.filter((one) => one.address + one.size <= address || one.address >= address + size);
+  process.code = [...others, { path: inode.lastPath, address, size, offset, bytes: () => inode.read(0, inode.size()) }];
 }
 
 export const mapZeros = ({ link }: System, { address, size, protection, flags }: Range): number =>

@@ -2,9 +2,8 @@
 import { longs, Mapping, Protection, roundUp } from '../abi.ts';
 import type { Caller } from '../calls/call.ts';
 import { growStack, ticksPerSecond } from '../calls/limits.ts';
-import { mapFile, mapZeros } from '../calls/mapping.ts';
+import { mapFile, mapZeros, noteCode } from '../calls/mapping.ts';
 import type { Inode } from '../files/inode.ts';
-import type { System } from '../system.ts';
 import { randomBytes } from '../system.ts';
 import { machineName, Open, pageSize, stackSize, stackTop } from '../x86-64.ts';
 import { type Elf, programHeaderSize, type Segment } from './elf.ts';
@@ -48,9 +47,10 @@ export function loadProgram(caller: Caller, launch: Launch): void {
   const { system } = caller;
   const { program, linker } = launch;
   system.link.perform('clear');
-  const base = mapBinary(system, program);
+  caller.process.code = [];
+  const base = mapBinary(caller, program);
   system.breakpoints?.loaded(caller.process.id, program.inode, base);
-  const linkerBase = linker === undefined ? 0 : mapBinary(system, linker);
+  const linkerBase = linker === undefined ? 0 : mapBinary(caller, linker);
   const stack = stackOf(caller, launch, base, linkerBase);
   mapZeros(system, {
     address: stackTop - stackSize,
@@ -68,19 +68,20 @@ export function loadProgram(caller: Caller, launch: Launch): void {
 }
 
 /** Maps the segments of a binary. Returns its base address, which is 0 unless the binary is relocatable. */
-function mapBinary(system: System, { inode, segments, isRelocatable }: Binary): number {
+function mapBinary(caller: Caller, { inode, segments, isRelocatable }: Binary): number {
+  const { system } = caller;
   const file = system.files.open(inode, Open.readOnly);
   const size = Math.max(...segments.map(({ address, memorySize }) => address + memorySize));
   const base = isRelocatable
     ? mapFile(system, inode, 0, { address: 0, size, protection: Protection.none, flags: Mapping.private })
     : 0;
-  for (const segment of segments) mapSegment(system, inode, { ...segment, address: base + segment.address });
+  for (const segment of segments) mapSegment(caller, inode, { ...segment, address: base + segment.address });
   system.files.release(file);
   return base;
 }
 
 function mapSegment(
-  system: System,
+  { system, process }: Caller,
   inode: Inode,
   { address, offset, fileSize, memorySize, protection }: Segment,
 ): void {
@@ -89,6 +90,7 @@ function mapSegment(
   if (memorySize > fileSize) mapZeros(system, { ...start, size: lead + memorySize });
   if (fileSize === 0) return;
   mapFile(system, inode, offset - lead, { ...start, size: lead + fileSize });
+  noteCode(process, inode, offset - lead, { ...start, size: lead + fileSize });
   // The variables that start as zero begin in the file's last page.
   const end = address + fileSize;
   if (memorySize > fileSize && protection & Protection.write)
@@ -109,6 +111,7 @@ function stackOf(
     next += length;
     return next - length;
   });
+  process.titleAddress = stackTop - data.length;
   const table = [
     [args.length],
     [...addresses.splice(0, args.length), 0],

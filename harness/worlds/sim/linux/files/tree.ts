@@ -39,10 +39,10 @@ const layersOf = (
   );
 
 export class Tree {
+  readonly dataFolder: string | undefined;
   private machine: Machine;
   private layers: Mounted;
   private readonly otherDisk: SimDisk;
-  private readonly dataFolder: string | undefined;
   private startFolder: string;
   private readonly stored = new WeakMap<FileContent, Inode>();
   /** The inodes of the layers. Undefined hides an entry that has been removed, or moved to a disk. */

@@ -89,6 +89,17 @@ export class Link {
     return result;
   }
 
+  /** Performs commands between two events. Those that wait for the next event must not reach the kernel early. */
+  withoutQueued<Result>(ask: () => Result): Result {
+    const queued = Buffer.from(this.commands.subarray(0, this.size));
+    this.size = 0;
+    try {
+      return ask();
+    } finally {
+      this.size = queued.copy(this.commands);
+    }
+  }
+
   /** The path by which the simulator opens one of the kernel's real descriptors. */
   pathOf(descriptor: number): string {
     return `/proc/${this.addon.pidOf(this.kernel)}/fd/${descriptor}`;

@@ -79,6 +79,12 @@ void obey(const Record *command) {
   case COMMAND_THREADS:
     obey_file_command(command);
     break;
+  case COMMAND_REGISTERS:
+    list_registers(values[0]);
+    break;
+  case COMMAND_ISOLATE:
+    isolate_process(values[0], values[1]);
+    break;
   case COMMAND_CLEAR:
     clear_process();
     NOTIFY(NOTICE_RESULT, 0);

@@ -60,6 +60,7 @@ typedef enum {
   COMMAND_SET_FULL,     // socket, whether its send buffer is full
   COMMAND_ENDED,        // socket
   COMMAND_FAILED,       // socket, error
+  COMMAND_ISOLATE,      // the only process that may still run, a signal for it
 
   // These act on the calling process, and are answered with NOTICE_RESULT.
   COMMAND_PEEK,          // address, size
@@ -69,6 +70,7 @@ typedef enum {
   COMMAND_CREATE_MEMORY, //
   COMMAND_DESCRIPTORS,   // process
   COMMAND_THREADS,       // process
+  COMMAND_REGISTERS,     // process
   COMMAND_SOCKETS,       //
   COMMAND_CLEAR,         //
   COMMAND_BREAKPOINTS,   // the program's base address, the number of its first flag; its sites, the first time

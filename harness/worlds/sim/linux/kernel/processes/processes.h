@@ -211,6 +211,11 @@ void continue_process(Process *process, int number);
 // Ends the stop of a group that has lost the last parent that could have continued it.
 void hang_up_if_stopped(int group);
 
+// inside.c
+// The result is the ID of the real process, or 0.
+void list_registers(int process_id);
+void isolate_process(int process_id, int signal);
+
 // attributes.c
 void learn_identity(void);
 
