@@ -17,12 +17,18 @@ const statOfShell = /^\d+ \((?:ba|da|a|z)?sh\) \S (\d+)/;
 export const isLaunchedByNpm = ({ npm_lifecycle_script: script = '' }: Variables): boolean =>
   callsPitchpole.test(script) && !backgroundOperator.test(script);
 
-/** Calls `gone` once. An orphan gets another parent, so the IDs change even if npm was killed with SIGKILL. */
-export function watchLauncher(gone: () => void): void {
+/** Returns a test of whether it has gone. An orphan gets another parent, so the IDs change even if npm was killed with SIGKILL. */
+export function launcherCheck(): () => boolean {
   const parent = process.ppid;
   const grandparent = parentOfShell(parent);
+  return () => process.ppid !== parent || (parentOfShell(parent) ?? grandparent) !== grandparent;
+}
+
+/** Calls `gone` once. */
+export function watchLauncher(gone: () => void): void {
+  const isGone = launcherCheck();
   const timer = setInterval(() => {
-    if (process.ppid === parent && (parentOfShell(parent) ?? grandparent) === grandparent) return;
+    if (!isGone()) return;
     clearInterval(timer);
     gone();
   }, pollMs).unref();

@@ -61,7 +61,7 @@ const code = await runProgram(process.argv.slice(2), {
 const wasCutShort = code === exitCodes.interrupted || (code === 0 && signalExitCode === brokenPipeExitCode);
 process.exitCode = wasCutShort ? signalExitCode : code;
 // A driver that the config has left open would keep the process alive.
-if (command === 'run' || command === 'replay') setTimeout(exitAfterOutput, 10_000).unref();
+if (['run', 'replay', 'inspect', 'debug'].includes(command)) setTimeout(exitAfterOutput, 10_000).unref();
 
 function exitAfterOutput(): void {
   process.stdout.write('', () => process.stderr.write('', () => process.exit()));
@@ -82,7 +82,7 @@ function onSignal(signal: 'SIGINT' | 'SIGTERM' | 'SIGHUP'): void {
   if (firstSignalAt === undefined) {
     firstSignalAt = now();
     // These commands have no faults to heal.
-    if (command !== 'serve' && command !== 'record' && !readsFiles)
+    if (!['serve', 'record', 'inspect', 'debug'].includes(command) && !readsFiles)
       process.stderr.write('\nStopping: healing faults and writing the report. Press Ctrl-C again to stop at once.\n');
     interruption.abort();
     return;

@@ -56,6 +56,10 @@ import { replayText } from '../replay/replay-text.ts';
 import { withCommand } from '../replay/suite-command.ts';
 import { storedHistory } from '../stored-history.ts';
 
+// These are replays too. As entry points of their own, they would split the package into eight more files.
+export { debug } from './debug.ts';
+export { inspect } from './inspect.ts';
+
 interface Flags extends BreakFlags, OriginFlags {
   readonly compose?: readonly string[];
   readonly episode?: string;

@@ -6,6 +6,10 @@ const variant = option(
   'Run the `buggy` or the `fixed` variant of a pattern that has flaws. `flawed` is an alias of `buggy` (default: buggy)',
 );
 const threads = setting('workers', { about: 'Use this many threads' });
+const at = option(
+  '--at <moment>',
+  'Stop at a simulated time such as 2.5s, a step such as step7, or an operation such as op17 (default: the violation)',
+);
 const storedHistory = '.pitchpole/runs/20260101-120000/consensus-split-brain.stale-read.flawed.jsonl';
 
 export const debugCommands: Commands = {
@@ -56,6 +60,39 @@ export const debugCommands: Commands = {
       'pitchpole replay shop/actions-kill --seed 0x5eed1a7e -w sim --break-at op17',
     ],
     load: async () => (await import('../commands/replay.ts')).replay,
+  },
+  inspect: {
+    summary: "Show each node's stacks and files at one moment of a run (simulator only)",
+    details:
+      'Replays a run of Linux programs, PostgreSQL or Redis up to that moment. Prints the goroutines, JVM threads or native stacks of each node, and copies its data folder. Secrets are masked in the stacks, but not in the copied files.',
+    argument: ['<history>', 'The history file of a simulated run'],
+    options: [
+      config,
+      at,
+      option('--node <node>', 'Show only this node (default: all)'),
+      ...settings('image', 'offline', 'out'),
+      json,
+    ],
+    examples: ['pitchpole inspect kv-generated.jsonl', 'pitchpole inspect kv-generated.jsonl --at step7 --node n2'],
+    load: async () => (await import('../commands/replay.ts')).inspect,
+  },
+  debug: {
+    summary: 'Stop a node at one moment of a run, for gdb (simulator only)',
+    details:
+      'Replays a run of Linux programs, PostgreSQL or Redis up to that moment, and prints the command that attaches gdb. Simulated time does not pass while the node is stopped.',
+    argument: ['<history>', 'The history file of a simulated run'],
+    options: [
+      config,
+      at,
+      option('--node <node>', 'Debug this node (required)'),
+      option('--process <number>', "Debug this one of the node's processes, as the command lists them (default: 1)"),
+      ...settings('image', 'offline'),
+    ],
+    examples: [
+      'pitchpole debug kv-generated.jsonl --node n2',
+      'pitchpole debug kv-generated.jsonl --node n2 --at 2.5s',
+    ],
+    load: async () => (await import('../commands/replay.ts')).debug,
   },
   shrink: {
     summary: 'Reduce a failing run to a minimal one (simulator only)',
