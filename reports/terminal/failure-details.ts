@@ -24,6 +24,7 @@ import { outageLines } from '../outage.ts';
 import { outcomeColors, outcomeOf, statusGlyph, statusLabel, statusMeaning } from '../status.ts';
 import { cycleLines, cycleText, visible } from '../text.ts';
 import { pointRemarks } from './points.ts';
+import { insideLines } from './stacks.ts';
 
 /** What failed and why, with the replay command and the path of the report. */
 export function failureDetails(
@@ -40,6 +41,7 @@ export function failureDetails(
   const lines = [
     ...blocks.flatMap((block) => (blocks.length > 1 ? ['', ...block] : block)),
     ...(blocks.length > 1 ? [''] : []),
+    ...insideLines(finding, page),
     ...(page === undefined ? [] : [`report  ${page}`]),
   ];
   return [

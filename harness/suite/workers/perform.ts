@@ -33,6 +33,7 @@ import { type ShrinkProgress, shrink } from '../shrink/shrink.ts';
 import { measureRecovery } from '../stability.ts';
 import { createBudget } from '../trials/budget.ts';
 import { type Trial, trialOf } from '../trials/trial.ts';
+import { withHangStacks } from './hang-stacks.ts';
 import type { Batch, CrashResult, Planned, ProgressListener, SharedRun, Task, TaskResult } from './task.ts';
 
 /** A task's test with its names resolved. */
@@ -149,7 +150,8 @@ async function record(context: Context, task: TaskOf<'record'>): Promise<TaskRes
   const hasSameEvents = (hash ?? again.hash) === run.hash;
   const differs = hasSameEvents ? differenceInVerdicts(run, again) : await describeDifference(context, task);
   const failedAgain = again.valid === 'invalid' && run.valid !== 'invalid' ? again : undefined;
-  return { kind: 'record', run: result, ...(brief ? {} : { lines }), ...defined({ differs, failedAgain }) };
+  const told = await withHangStacks(result, (probes) => runTest(context, task, probes));
+  return { kind: 'record', run: told, ...(brief ? {} : { lines }), ...defined({ differs, failedAgain }) };
 }
 
 async function trial(context: Context, task: TaskOf<'trial'>): Promise<TaskResult> {
