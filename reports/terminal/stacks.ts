@@ -24,7 +24,7 @@ export function insideLines(finding: Finding, page: string | undefined): string[
   const entry = entries.find((one) => stacksOf(one) !== undefined) ?? entries[0];
   if (entry === undefined || finding.world !== 'sim') return [];
   const { file, replayFile = page && file && join(dirname(page), file) } = entry.run;
-  const command = replayFile && storedReplay(replayFile, finding).replace('pitchpole replay', 'pitchpole inspect');
+  const command = replayFile && storedReplay(replayFile, finding, 'inspect');
   return [...summaryOf(stacksOf(entry) ?? []), ...(command ? [`inspect ${command}`] : [])].map(visible);
 }
 

@@ -86,7 +86,9 @@ test('every report has its steps, the states of the nodes, and their masked logs
   expect(page).toMatch(/Stale read.*data-id="step1".*The nodes at.*role.*Log of n1.*started with/s);
   const files = ['junit.xml', 'summary.md'].map((name) => read(`found/${name}`));
   for (const text of [found.text, ...files]) {
-    expect(text).toMatch(/ 1\. [^✕]*✕.*Stale read.*\s+The nodes at that time:\s+n1.*role.*\s+.*started with/);
+    expect(text).toMatch(
+      / 1\. [^✕]*✕.*violation shows \(stale-read\).*\s+The nodes at that time:\s+n1.*role.*\s+.*started with/,
+    );
   }
   for (const text of [found.text, page, ...files]) expect(text).not.toContain(secret);
   for (const text of [page, ...files]) expect(text).not.toContain('<b>started');
