@@ -363,6 +363,11 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
       narrow: '--seeds 10',
       shows: /\b0 of 10 trials failed/,
     },
+    {
+      command: 'npx pitchpole convert <history> --to steps --output stale-read.steps.yaml',
+      fill: newest('*.shrunk.*.jsonl'),
+    },
+    { command: 'npx pitchpole run stale-read.steps.yaml -w sim', narrow: '--seeds 5', shows: /\b0 of 5 trials failed/ },
   ],
 
   'test-from-go.md': [
