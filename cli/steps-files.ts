@@ -14,9 +14,20 @@ import { refuseWorld } from './replay/refusals.ts';
 const defaultSeeds = { sim: 20, docker: 3, process: 3 };
 
 /** Flags that choose tests or their steps, which the file does. */
-const refused = ['search', 'duration', 'grep', 'scenario', 'lastFailed', 'list', 'shard', 'resume', 'showConfig'];
+const refused = [
+  'search',
+  'duration',
+  'grep',
+  'scenario',
+  'lastFailed',
+  'list',
+  'shard',
+  'nights',
+  'resume',
+  'showConfig',
+];
 /** Each file has results of its own. */
-const forOneFile = ['json', 'results', 'nights'];
+const forOneFile = ['json', 'results'];
 
 /** Resolves to the exit code of the first file that has failed, or else of the first that has not passed. */
 export async function runStepsFiles(context: Context, files: readonly string[], flags: Flags): Promise<number> {
@@ -50,7 +61,6 @@ function runFile(context: Context, opened: Project, file: string, steps: StepsFi
     ...ofNights,
     grep: undefined,
     scenario: undefined,
-    nights: own.nights,
     seed: own.seed,
     nodes: own.nodes,
     seeds: own.seeds ?? defaultSeeds[world],
@@ -59,20 +69,17 @@ function runFile(context: Context, opened: Project, file: string, steps: StepsFi
   const project = withNodes(opened, settings.nodes);
   const chosen = inChosenWorld(findPattern(project.registry, test), general);
   refuseWorld(chosen, world);
-  return runSelection(
-    { ...context, isFollowUp: true },
-    {
-      project,
-      settings,
-      origins: { ...general.origins, nodes: settings.nodes === undefined ? 'default' : 'flag' },
-      chosen: [chosen],
-      filters: [test],
-      stored: {
-        plan: { kind: 'stored', rounds, nemeses: [], isShrunk: false },
-        command: ['run', shellWord(file), '--seeds', String(settings.seeds), '-w', world],
-      },
+  return runSelection(context, {
+    project,
+    settings,
+    origins: { ...general.origins, nodes: settings.nodes === undefined ? 'default' : 'flag' },
+    chosen: [chosen],
+    filters: [test],
+    stored: {
+      plan: { kind: 'stored', rounds, nemeses: [], isShrunk: false },
+      command: ['run', shellWord(file), '--seeds', String(settings.seeds), '-w', world],
     },
-  );
+  });
 }
 
 function refuseTest({ registry }: Project, file: string, { test }: StepsFile): void {

@@ -50,8 +50,8 @@ export interface Request extends Omit<SuiteStart, 'version' | 'resume'> {
   readonly resumes?: string | undefined;
   /** The command that continues the run in this folder. */
   resumeCommand?(folder: string): string;
-  /** The suite runs only to be compared with another one. */
-  readonly isBaseline?: boolean | undefined;
+  /** It does not stand for its patterns, so neither later nights nor `--last-failed` take it for their last result. */
+  readonly isApart?: boolean | undefined;
   /** Other patterns whose files the run writes. */
   readonly alsoWrites?: readonly string[];
   readonly group?: RunGroup | undefined;
@@ -163,7 +163,7 @@ async function runAndStore(context: Context, request: Request, produce: Produce)
       ...produced,
       findings,
       ...filesOfErrors(store.folder, findings),
-      ...((isFollowUp || context.isFollowUp || request.isBaseline) && { followUp: true }),
+      ...((isFollowUp || context.isFollowUp || request.isApart) && { followUp: true }),
       interrupted: signal.aborted || (purpose === 'merge' && produced.interrupted === true),
       environment: {
         ...describeMachine(version, command),

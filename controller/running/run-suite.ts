@@ -53,7 +53,7 @@ export interface SuiteRequest extends Partial<Simulation> {
   readonly program?: { readonly createWorld: WorldFactory; readonly flags: readonly string[] };
   readonly configuration?: ConfigurationTest;
   readonly shortcut?: Shortcut | undefined;
-  /** For `replay --seeds`: the steps to play, and the arguments of that command. */
+  /** For `replay --seeds` and steps files: the steps to play, and the arguments of that command. */
   readonly stored?: { readonly plan: SearchPlan; readonly command: readonly string[] } | undefined;
   /** The second suite of `--against`. */
   readonly isBaseline?: boolean;
@@ -106,7 +106,7 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
     alsoWrites: configuration === undefined ? [] : chosen.map(({ target }) => `${target.name}/config-start`),
     command: commandOf(request, overrides),
     replay: (finding) => replayInfoOf(finding, request, overrides, baseSeed),
-    isBaseline: request.isBaseline,
+    isApart: request.isBaseline || request.stored !== undefined,
     resumes: stopped?.id,
     group: groupOf(settings, baseSeed, shard),
     json: request.shortcut?.json,

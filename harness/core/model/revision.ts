@@ -79,6 +79,8 @@ const firstRevisionWith = {
   uncalledHooks: 5,
   /** The search stops nodes gracefully, lets disks hang, sends floods of writes, and tells later trials which crash sites it has tried. */
   operatorMoves: 5,
+  /** The history has each new leader that a step of the search has waited for, even if no periodic sample shows it. */
+  awaitedLeaders: 5,
 };
 
 export const runsWith = (

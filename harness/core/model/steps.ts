@@ -1,6 +1,6 @@
 /** Steps pace a scenario by what the system does, where a fault plan paces it by the clock. */
 
-import type { Cluster } from '../faults/cluster.ts';
+import type { Cluster, Inspection } from '../faults/cluster.ts';
 import type { Round } from '../search/round.ts';
 import type { Random } from '../util/random.ts';
 import type { Workload } from './target.ts';
@@ -126,6 +126,8 @@ export interface StepControls {
   within<Found>(limit: Nanos, find: Find<Found>): Promise<Found | undefined>;
   /** The same, but gives up after `limit`. `otherwise` starts the reason: "no leader was elected". */
   until<Found>(limit: Nanos, otherwise: string, find: Find<Found>): Promise<Found>;
+  /** Adds a result of `cluster.inspect` to the history, which otherwise has only periodic samples. */
+  observe(node: NodeId, state: Inspection): void;
   /** Records a note for the scenario's checkers. A shrunk run has no steps, and so no such notes. */
   note(name: string, data: Json): void;
   /** Ends the steps without their situation. The run can still fail, but not pass. */

@@ -125,6 +125,9 @@ export function controlsOf(options: StepsOptions): StepControls {
       await (await inject(hookFault, call)).heal();
       return hooks.outcomes.get(call) ?? { type: 'info', error: 'no answer' };
     },
+    observe(node, state) {
+      if (!isOver()) recorder.observe({ at: now(), node, ...state });
+    },
     note(name, data) {
       if (!isOver()) recorder.event({ at: now(), node: unknownNode, kind: 'note', name, data });
     },

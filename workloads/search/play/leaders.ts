@@ -2,6 +2,7 @@
 
 import type { Inspection } from '#harness/core/faults/cluster';
 import { milliseconds } from '#harness/core/model/define';
+import { runsWith } from '#harness/core/model/revision';
 import type { StepControls } from '#harness/core/model/steps';
 import type { History, Nanos, NodeId } from '#harness/core/model/types';
 
@@ -23,7 +24,7 @@ export const reportsLeaders = ({ observations }: History): boolean =>
 
 const pollInterval = milliseconds(20);
 
-export function followLeaders({ cluster, soFar, now, sleep }: StepControls): Leaders {
+export function followLeaders({ cluster, soFar, now, sleep, observe }: StepControls): Leaders {
   /** The term of each node that claims to lead, with the newest claim last. */
   const claims = new Map<NodeId, number>();
   const asking = new Set<NodeId>();
@@ -57,6 +58,9 @@ export function followLeaders({ cluster, soFar, now, sleep }: StepControls): Lea
     const inspection = await cluster.inspect(node).catch(() => undefined);
     asking.delete(node);
     catchUp();
+    // The step may end this leader before the next sample. A known term is left out, because some status pages lag behind.
+    const isNewTerm = inspection?.leads?.termless !== true && (inspection?.leads?.term ?? 0) > (latestTerm ?? 0);
+    if (inspection && isNewTerm && runsWith('awaitedLeaders', soFar().header)) observe(node, inspection);
     learn(node, inspection?.leads, now());
     waiting?.wake();
   }

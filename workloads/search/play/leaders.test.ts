@@ -1,0 +1,30 @@
+import { expect, test } from 'vitest';
+import { historyOf } from '#checkers/lib/history.fixture';
+import { currentRevision } from '#harness/core/model/revision';
+import type { StepControls } from '#harness/core/model/steps';
+import { followLeaders } from './leaders.ts';
+
+/** n1 has led term 2. Returns what the history gains while a step waits for n2, which claims this term. */
+async function recordedFor(term: number, revision = currentRevision): Promise<unknown[]> {
+  const observations = [{ at: 0, node: 'n1', state: {}, metrics: {}, leads: { term: 2 } }];
+  const recorded: unknown[] = [];
+  const leaders = followLeaders({
+    cluster: { inspect: async () => ({ leads: { term } }) },
+    soFar: () => historyOf({ observations, header: { revision } }),
+    now: () => 0,
+    sleep: () => new Promise(() => {}),
+    observe: (node: string, state: object) => recorded.push({ node, ...state }),
+  } as unknown as StepControls);
+  const leader = leaders.awaitAmong(['n2'], 1);
+  leaders.suspect('n2');
+  expect(await leader).toBe('n2');
+  return recorded;
+}
+
+test('a new leader that a step has waited for is in the history, where a second one of its term is a split brain', async () => {
+  expect(await recordedFor(3)).toEqual([{ node: 'n2', leads: { term: 3 } }]);
+});
+
+test('a term that lags behind is not, and neither is any in an older run', async () => {
+  expect([await recordedFor(2), await recordedFor(3, 4)]).toEqual([[], []]);
+});
