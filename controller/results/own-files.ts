@@ -109,7 +109,7 @@ const recordStart =
 
 /** How each kind of file begins, in every release. A log can begin with anything. */
 const signatures: Readonly<Record<string, RegExp>> = {
-  html: /^<!doctype html>\n<html lang="en" data-page="(index|finding)"/,
+  html: /^<!doctype html>\n<html lang="en" data-page="(index|finding|search)"/,
   xml: /^<\?xml .*\n<testsuites (tests="0" failures="0" errors="0" (skipped="0"|time="0"\/>)|[^>]*><testsuite name="[^"]* \((sim|docker|process)\)")/,
   md: /^## pitchpole: /,
   js: /^"use strict";\(\(\)=>\{/,

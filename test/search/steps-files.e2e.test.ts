@@ -46,7 +46,8 @@ test('a failure is saved, fails again from its file, and passes after the fix', 
   expect(JSON.parse(readFileSync(join(folder, 'again/result.json'), 'utf8'))).toMatchObject({ followUp: true });
 
   configure([]);
-  const fixed = await run(['run', 'saved.yaml', '--seeds', '2'], folder);
+  // The folder has the page of a search, which must be recognized as that of an earlier run.
+  const fixed = await run(['run', 'saved.yaml', '--seeds', '2', '--results', 'again'], folder);
   expect([fixed.code, fixed.out]).toEqual([0, expect.stringContaining('0 of 2 trials failed')]);
   expect(fixed.out.split('\n').filter((line) => line.length > 100 && !line.startsWith('report'))).toEqual([]);
 });
