@@ -52,15 +52,26 @@ export function followLeaders({ cluster, soFar, now, sleep, observe }: StepContr
     catchUp();
     return [...claims.keys()].findLast((node) => nodes.includes(node) && claims.get(node) === latestTerm);
   }
+  // The error can be ignored here, because the history's periodic samples report a broken `inspect`.
+  const inspect = (node: NodeId): Promise<Inspection | undefined> => cluster.inspect(node).catch(() => undefined);
+
+  /**
+   * The step may end a new leader before the next periodic sample, and a second leader of its term would then pass. The check of
+   * that believes a leader only after two samples. A known term is left out, because some status pages lag behind.
+   */
+  async function recordIfNew(node: NodeId, first: Inspection): Promise<void> {
+    const { leads } = first;
+    if (leads === undefined || leads.termless || leads.term <= (latestTerm ?? 0)) return;
+    observe(node, first);
+    const second = await inspect(node);
+    if (second !== undefined) observe(node, second);
+  }
   async function ask(node: NodeId): Promise<void> {
     asking.add(node);
-    // The error can be ignored here, because the history's periodic samples report a broken `inspect`.
-    const inspection = await cluster.inspect(node).catch(() => undefined);
-    asking.delete(node);
+    const inspection = await inspect(node);
     catchUp();
-    // The step may end this leader before the next sample. A known term is left out, because some status pages lag behind.
-    const isNewTerm = inspection?.leads?.termless !== true && (inspection?.leads?.term ?? 0) > (latestTerm ?? 0);
-    if (inspection && isNewTerm && runsWith('awaitedLeaders', soFar().header)) observe(node, inspection);
+    if (inspection !== undefined && runsWith('awaitedLeaders', soFar().header)) await recordIfNew(node, inspection);
+    asking.delete(node);
     learn(node, inspection?.leads, now());
     waiting?.wake();
   }
