@@ -6,6 +6,7 @@ import type { Abilities } from '../abilities.ts';
 import { pickOrLeastTried, weighted } from '../draws.ts';
 import { burst } from '../load.ts';
 import { faultKinds, faultsOfPrimary, longOutages, lostPrimaries, singleFaults } from './faults.ts';
+import { interruptions } from './interruptions.ts';
 import type { RoundKind } from './kind.ts';
 import { busyAbsences, operationKinds } from './operations.ts';
 import { after, drawSwarm } from './swarm.ts';
@@ -22,7 +23,7 @@ const firstTrials = { ofEachKind: 8, share: 0.5 };
 const hookIntervalsMs = [100, 300, 1000];
 
 /** All kinds, in the order in which a long run first plays them. A single fault is the easiest to understand. */
-const roundKinds = [...faultKinds, ...operationKinds];
+const roundKinds = [...faultKinds, ...operationKinds, interruptions];
 
 export const possibleKinds = (abilities: Abilities): RoundKind[] =>
   roundKinds.filter((kind) => kind.isPossible(abilities));
