@@ -2,6 +2,7 @@
 import type { Context } from '../controller/context.ts';
 import { findPattern, openProject, type Project, withNodes } from '../controller/lookup.ts';
 import { resolveSettings } from '../controller/options/options.ts';
+import { refuseUnknownSettings } from '../controller/options/set.ts';
 import { type Flags, runSelection } from '../controller/running/run.ts';
 import { inChosenWorld } from '../controller/running/simulated-services.ts';
 import { parseSteps, type StepsFile } from '../controller/steps/read.ts';
@@ -13,9 +14,12 @@ import { refuseWorld } from './replay/refusals.ts';
 
 const defaultSeeds = { sim: 20, docker: 3, process: 3 };
 
-/** Flags that choose tests or their steps, which the file does. */
+/** Flags that choose tests or their steps, which the file does, and those of a search. */
 const refused = [
   'search',
+  'shrinkFor',
+  'variant',
+  'budget',
   'duration',
   'grep',
   'scenario',
@@ -69,6 +73,7 @@ function runFile(context: Context, opened: Project, file: string, steps: StepsFi
   const project = withNodes(opened, settings.nodes);
   const chosen = inChosenWorld(findPattern(project.registry, test), general);
   refuseWorld(chosen, world);
+  refuseUnknownSettings(chosen.target, settings.set);
   return runSelection(context, {
     project,
     settings,

@@ -1,5 +1,6 @@
 /** `pitchpole convert`: writes a history of any supported format as Jepsen's EDN or as pitchpole's JSON lines, or its rounds as a steps file. */
 
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Context } from '../../controller/context.ts';
 import { choice } from '../../controller/options/values.ts';
@@ -39,6 +40,10 @@ export async function convert(context: Context, path: string, flags: Flags): Pro
       message: `--output would overwrite \`${file}\`, the history to convert.`,
       hint: 'Choose another file.',
     });
+  }
+  if (to === 'steps' && flags.output !== undefined && existsSync(resolve(folder, flags.output))) {
+    const message = `\`${flags.output}\` exists, and may have your edits.`;
+    throw new HarnessError({ code: 'bad-usage', message, hint: 'Choose another file, or delete that one.' });
   }
   const { text, warnings } =
     to === 'steps'

@@ -2,6 +2,7 @@
 import { counted } from '../../harness/core/measure/format.ts';
 import type { History, Nanos } from '../../harness/core/model/types.ts';
 import type { Anomaly } from '../../harness/core/model/verdict.ts';
+import { seenAt } from '../../harness/core/search/lead-up.ts';
 import { toldSteps } from '../../harness/core/search/told-steps.ts';
 import { parseDuration } from '../../harness/core/util/duration.ts';
 import { Refusal } from '../../harness/core/util/errors.ts';
@@ -22,7 +23,8 @@ export function momentIn(history: History, flag: string | undefined, violation: 
   if (flag === undefined) {
     const anomaly = violation();
     if (anomaly === undefined) throw new Refusal('This run has no violation to stop at.', `Add --at with ${forms}.`);
-    return moment(momentOf(history, anomaly), `, at the violation (${anomaly.name})`);
+    const at = momentOf(history, anomaly);
+    return moment(at, `, at ${at === seenAt(history, anomaly) ? '' : 'the end of '}the violation (${anomaly.name})`);
   }
   const [, kind, digits] = /^(step|op)(\d+)$/.exec(flag) ?? [];
   const number = Number(digits);

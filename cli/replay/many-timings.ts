@@ -2,6 +2,7 @@
 import type { Context } from '../../controller/context.ts';
 import type { Project } from '../../controller/lookup.ts';
 import { resolveSettings } from '../../controller/options/options.ts';
+import { refuseUnknownSettings } from '../../controller/options/set.ts';
 import { runSelection } from '../../controller/running/run.ts';
 import { episodeAt, episodesOf, storedRoundsOf } from '../../harness/core/measure/episodes.ts';
 import type { History } from '../../harness/core/model/types.ts';
@@ -59,6 +60,7 @@ export function replayWithSeeds(
   const set = overrides?.set ? { ...overrides.set, ...asked.set } : asked.set;
   const settings = { ...asked, out, workers, offline, image, set };
   refuseWorld({ target, pattern }, settings.world);
+  refuseUnknownSettings(target, asked.set);
 
   const { episode } = flags;
   const rounds = episode === undefined ? all : [storedRound(stored, episode)];

@@ -31,6 +31,8 @@ export function parseSteps(text: string, file: string): StepsFile {
   const [error] = document.errors;
   if (error !== undefined) {
     const { line } = lineCounter.linePos(error.pos[0]);
+    if (error.code === 'MULTIPLE_DOCS')
+      throw refusal(file, line, 'a second document begins', 'Give it a file of its own.');
     throw refusal(file, line, `this is not valid YAML (${error.message})`, 'Correct that line.');
   }
   function lineOf(path: Path): number {

@@ -56,6 +56,7 @@ test.each([
   [withStep('hold'), '5: `steps` does not take `hold`.', 'object'],
   [withStep('{ move: hold, move: stall }'), '5: this is not valid YAML', 'Correct'],
   [withStep('*missing'), '1: this is not valid YAML', 'aliases'],
+  [withStep('move: hold\n---\ntest: a'), '6: a second document begins.', 'file of its own'],
   ['rounds: []', '1: `test` is missing.', 'Add'],
   ['services:\n  db: {}', '2: `services` is no field here.', 'steps-files.md'],
   ['', '1: this is no steps file.', '`rounds`'],

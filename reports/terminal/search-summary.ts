@@ -38,7 +38,7 @@ function totalsIn({ counts }: SearchCoverage): string {
   const sites = counts['crash sites']?.tried;
   return [
     plural(sumOf('rounds'), 'round'),
-    plural(sumOf('faults'), 'fault'),
+    plural(sumOf('moves'), 'move'),
     ...(leaderChanges === undefined ? [] : [plural(leaderChanges, 'leader change')]),
     ...(sites === undefined ? [] : [`${plural(sites, 'crash site')} tried`]),
   ].join(', ');

@@ -3,14 +3,14 @@ import { dirname, join } from 'node:path';
 import { counted, truncate } from '../../harness/core/measure/format.ts';
 import type { Finding } from '../../harness/core/model/finding.ts';
 import { showsFailure } from '../../harness/core/search/failures.ts';
-import { isProgramFrame } from '../../harness/core/trace/fold-stacks.ts';
+import { isProgramFrame, waitsForLock } from '../../harness/core/trace/fold-stacks.ts';
 import type { NodeStacks, StackFrame, StackGroup } from '../../harness/core/trace/stacks.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
 import { type ViolationEntry, violationsOf } from '../entries.ts';
 import { storedReplay } from '../replay-command.ts';
 import { timestampText, visible } from '../text.ts';
 
-const inFailure = { lines: 6, groups: 2, frames: 2 };
+const inFailure = { lines: 6, locked: 4, frames: 2 };
 const inInspect = { groups: 6, frames: 4 };
 const maxNameLength = 80;
 
@@ -50,15 +50,22 @@ const stacksOf = ({ run, anomaly: { name } }: ViolationEntry): readonly NodeStac
   run.verdicts.flatMap(({ anomalies }) => anomalies).find((one) => one.stacks && showsFailure(one, { anomaly: name }))
     ?.stacks;
 
-/** Nodes share the line of a stack that they all have. The first stack of each node comes before any second one. */
+/** Nodes share the line of a stack that they all have. Those that wait for a lock come first, and then the first other one of each node. */
 function summaryOf(stacks: readonly NodeStacks[]): string[] {
   const [first] = stacks;
   if (first === undefined) return [];
-  const textsOf = ({ groups, missing = '' }: NodeStacks): string[] =>
-    groups.length === 0 ? [missing] : groups.slice(0, inFailure.groups).map(lineOf);
-  const texts = stacks
-    .flatMap((one) => textsOf(one).map((text, place) => ({ node: one.node, text, place })))
-    .sort((a, b) => a.place - b.place);
+  const locked = stacks.flatMap(({ node, groups }) =>
+    groups
+      .filter(waitsForLock)
+      .slice(0, inFailure.locked)
+      .map((group) => ({ node, text: lineOf(group) })),
+  );
+  const others = stacks.flatMap(({ node, groups, missing = '' }) => {
+    const other = groups.find((group) => !waitsForLock(group));
+    if (groups.length === 0) return { node, text: missing };
+    return other === undefined ? [] : { node, text: lineOf(other) };
+  });
+  const texts = [...locked, ...others];
   const lines = groupsOf(texts, ({ text }) => text).map(
     (same) => `  ${[...new Set(same.map(({ node }) => node))].sort().join(', ')}: ${same[0].text}`,
   );

@@ -41,6 +41,8 @@ test('a failure is saved, fails again from its file, and passes after the fix', 
   expect([found.code, found.out]).toEqual([1, expect.not.stringContaining('shrunk')]);
   const [, history = ''] = /pitchpole replay (\S+)/.exec(found.out) ?? [];
   expect(await run(['convert', history, '--to', 'steps', '-o', 'saved.yaml'], folder)).toMatchObject({ code: 0 });
+  expect(await run(['convert', history, '--to', 'steps', '-o', 'saved.yaml'], folder)).toMatchObject({ code: 64 });
+  expect(await run(['run', 'saved.yaml', '--set', 'bgu=1'], folder)).toMatchObject({ code: 64 });
   expect(readFileSync(join(folder, 'saved.yaml'), 'utf8')).toContain('test: db/generated');
   expect(await run(['run', 'saved.yaml', '--seeds', '1', '--results', 'again'], folder)).toMatchObject({ code: 1 });
   expect(JSON.parse(readFileSync(join(folder, 'again/result.json'), 'utf8'))).toMatchObject({ followUp: true });

@@ -8,7 +8,7 @@ import { type HookOutcome, hookFault, hookOutcomeNote } from '../../harness/core
 import type { Fault, NodeId } from '../../harness/core/model/types.ts';
 import type { SearchCoverage } from '../../harness/core/search/coverage.ts';
 import type { Move } from '../../harness/core/search/round.ts';
-import type { stepHeadings } from '../../harness/core/search/step-counts.ts';
+import { stepHeadings } from '../../harness/core/search/step-counts.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
 import type { Abilities } from './abilities.ts';
 import { describeNoFiles } from './moves/crash-sites.ts';
@@ -59,6 +59,8 @@ export function coverageOf(search: Search, abilities: Abilities): SearchCoverage
   const faults = history.faults.filter(({ nemesis }) => nemesis !== hookFault);
   const hooks = history.events.filter(({ name }) => name === hookOutcomeNote).map(({ data }) => data as HookOutcome);
   const { tried, seen } = sites.ledger.coverage();
+  // A steps file need not cover anything but its own steps.
+  const isWritten = tally.counts[stepHeadings.begun] !== undefined;
   const untriedMoves = abilities.moves.filter((move) => tally.of('moves', move) === 0);
   return {
     counts: {
@@ -80,15 +82,19 @@ export function coverageOf(search: Search, abilities: Abilities): SearchCoverage
         ...(tally.of('moves', 'lose-answers') > 0 && { 'lost answers': countLostAnswers(faults) }),
       },
     },
-    goals: Object.fromEntries([
-      ...goalsOfMoves(search, abilities),
-      ...goalsOfPower(faults),
-      ...goalsOfReads(search),
-      ...goalsOfWatches(search),
-      ...goalsOfProgress(search),
-      ...goalsOfRedeployment(search, abilities),
-      ...goalsOfHooks(hooks, runsWith('uncalledHooks', history.header) ? hooksToCall(search, abilities) : []),
-    ]),
+    goals: Object.fromEntries(
+      isWritten
+        ? goalsOfHooks(hooks, [])
+        : [
+            ...goalsOfMoves(search, abilities),
+            ...goalsOfPower(faults),
+            ...goalsOfReads(search),
+            ...goalsOfWatches(search),
+            ...goalsOfProgress(search),
+            ...goalsOfRedeployment(search, abilities),
+            ...goalsOfHooks(hooks, runsWith('uncalledHooks', history.header) ? hooksToCall(search, abilities) : []),
+          ],
+    ),
     ...(seen > 0 && runsWith('operatorMoves', history.header) && { sites: sites.ledger.attempts() }),
     remarks: [
       ...(sites.watched.size > 0 && seen === 0 ? [`no crash site, because ${describeNoFiles(search)}`] : []),
@@ -164,7 +170,8 @@ function goalsOfRedeployment({ cluster: { redeployment }, tally }: Search, { mov
 
 function hooksToCall({ generation, clientNodes }: Search, { hooks, moves }: Abilities): string[] {
   const atSites = clientNodes.flatMap((node) => Object.keys(generation.crashes.hooksAt?.(node) ?? {}));
-  return [...hooks, ...atSites, ...(moves.includes('change-members') ? ['leave', 'join'] : [])];
+  const names = [...hooks, ...atSites, ...(moves.includes('change-members') ? ['leave', 'join'] : [])];
+  return names.map((name) => generation.actionOfHook?.(name) ?? name);
 }
 
 function goalsOfHooks(calls: readonly HookOutcome[], wanted: readonly string[]): Goal[] {

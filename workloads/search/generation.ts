@@ -28,6 +28,8 @@ export interface Generation {
   /** Gives `faults` more trials, because only they test some promises, such as the failover time. Default: false. */
   readonly needsSingleFaults?: boolean;
   readonly hooks: readonly RandomHook[];
+  /** The action by which the history names a hook. Default: its name. */
+  actionOfHook?(name: string): string;
   /** The nodes that take the operation `watch`. Default: none. */
   readonly watchedNodes?: readonly NodeId[];
   /** How long the service takes to react to a fault, such as an election timeout. Faults are shorter and longer than this. */

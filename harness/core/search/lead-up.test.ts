@@ -36,7 +36,7 @@ test('the lead-up runs from the round of the first operation of its evidence to 
 });
 
 test('hooks in the background are a step, and one that a step has called is not told again', () => {
-  const hooks = [hook('snapshot', 'n1', 200), hook('snapshot', 'n2', 220), hook('snapshot', 'n1', 230)];
+  const hooks = [hook('hooks.snapshot', 'n1', 200), hook('snapshot', 'n2', 220), hook('snapshot', 'n1', 230)];
   const { rounds } = leadUpOf(...lossAt(450, [kill, ...hooks], 'Now `snapshot` is called at n1.'));
   expect(rounds[0]?.steps.map(({ text }) => text)).toEqual([
     'Now `snapshot` is called at n1.',

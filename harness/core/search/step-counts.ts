@@ -1,7 +1,7 @@
 /** Counts for each step of a steps file how often it came about, so that a pass says what it is worth. */
 import { counted, formatCount } from '../measure/format.ts';
 import type { Concern } from '../test/outcome.ts';
-import type { SearchCoverage } from './coverage.ts';
+import { missedGoals, type SearchCoverage } from './coverage.ts';
 
 /** The headings in a run's coverage. Their items are the lines of the file, such as `line 7`. */
 export const stepHeadings = {
@@ -47,7 +47,11 @@ export function concernsOfSteps(coverage: SearchCoverage): Concern[] {
   const lines = Object.keys(begun);
   if (lines.length > 0 && lines.every((line) => unmade[line] === begun[line]))
     return [{ kind: 'no-evidence', because: 'no move of the steps file was ever made' }];
-  return missesIn(coverage)
+  const never = missesIn(coverage)
     .filter(isAlways)
-    .map(({ what }) => ({ kind: 'not-tried', because: `${what} in no trial` }));
+    .map(({ what }) => `${what} in no trial`);
+  return [...never, ...(lines.length > 0 ? missedGoals(coverage) : [])].map((because) => ({
+    kind: 'not-tried',
+    because,
+  }));
 }

@@ -28,17 +28,21 @@ export function toldSteps(history: History): ToldStep[] {
   return [...written, ...ofHooks].sort((a, b) => a.at - b.at).map((step, index) => ({ number: index + 1, ...step }));
 }
 
-function isHookInBackground({ nemesis, options, from }: Fault, notes: readonly NodeEvent[]): boolean {
-  const action = String(options.action);
+/** The hooks of a workload have a prefix, which the steps leave out. */
+const nameOf = ({ options }: Fault): string => String(options.action).replace(/^hooks\./, '');
+
+function isHookInBackground(fault: Fault, notes: readonly NodeEvent[]): boolean {
+  const { nemesis, from } = fault;
+  const action = nameOf(fault);
   if (nemesis !== hookFault || hooksOfMembers.includes(action)) return false;
   const words = action === 'transfer' ? 'hand over' : `\`${action}\``;
   return !notes.some(({ at, data }) => at <= from && from <= at + callDelay && String(data).includes(words));
 }
 
 function describeCalls(calls: readonly Fault[]): string {
-  const clauses = groupsOf(calls, ({ options }) => String(options.action)).map((same) => {
+  const clauses = groupsOf(calls, nameOf).map((same) => {
     const nodes = [...new Set(same.flatMap((call) => call.nodes))].sort().join(', ');
-    const called = `\`${same[0].options.action}\` is called`;
+    const called = `\`${nameOf(same[0])}\` is called`;
     if (same.length === 1) return `${called} at ${nodes}`;
     return `${called} ${same.length} times at ${nodes} (last at ${((same.at(-1) as Fault).from / 1e9).toFixed(3)} s)`;
   });

@@ -10,10 +10,10 @@ const standardNames =
 const standardPlaces = /^(lib(c|pthread|stdc\+\+)[.-]|ld-|\/rustc\/)|(^|\/)(sysdeps|nptl)\/|^\/usr\/include\//;
 const placesOfDependencies = /@v\d|\/(\.cargo|vendor)\//;
 
-const onLock = /Mutex|semacquire|BLOCKED|chan send|nil chan|no cases/;
+const onLock = /Mutex|semacquire|BLOCKED|chan send|nil chan/;
 const lockFrames =
   /lll_lock_wait|mutex_lock|rwlock_|(Mutex|RwLock)\S*(lock|contended)|Lock\.lock|LWLockAcquire|ProcSleep/;
-const idle = /IO wait|sleep|TIMED_WAITING|poll|accept|select6|sigtimedwait|pause|wait4/;
+const idle = /no cases|IO wait|sleep|TIMED_WAITING|poll|accept|select6|sigtimedwait|pause|wait4/;
 
 /** These keep `result.json` and a page small. */
 const limits = { groups: 40, frames: 30, characters: 200 };
@@ -54,6 +54,8 @@ const withoutNumbers = (name: string): string => name.replace(/\d+/g, 'N');
 
 const hasOwnCode = ({ frames }: StackGroup): boolean =>
   frames.some((frame) => isProgramFrame(frame) && !placesOfDependencies.test(frame.place ?? ''));
+
+export const waitsForLock = (group: StackGroup): boolean => rankOf(group) === 0;
 
 function rankOf({ title, frames }: StackGroup): number {
   const state = /\[([^[]*)\]$/.exec(title)?.[1] ?? '';

@@ -12,7 +12,8 @@ import { findCompiler } from '#harness/worlds/sim/native/compile';
 import { hasGdb } from '#harness/worlds/sim/native/gdb';
 import { type Ended, run, type Started, start } from '../../testing/program.ts';
 
-const secret = 'tok-93f1a7c2e5';
+/** Longer than the 15 bytes that Linux keeps of a thread's name. */
+const secret = 'tok-93f1a7c2e5-8fQ2mZ7x';
 const config = `import { defineConfig, defineService, httpClient } from 'pitchpole';
 const service = defineService({
   name: 'kv',
@@ -62,7 +63,8 @@ describe.skipIf(lacksLinux('inspect and debug') || !hasGdb())('a server that han
     const verdicts = readSuite(join(folder, 'results')).findings[0]?.tests[0]?.shown?.verdicts ?? [];
     const [stacks] = verdicts.flatMap(({ anomalies }) => anomalies.flatMap((one) => one.stacks ?? []));
     expect(stacks?.groups[0]?.count).toBeGreaterThan(1);
-    for (const file of readdirSync(join(folder, 'results'))) expect(read('results', file), file).not.toContain(secret);
+    for (const file of readdirSync(join(folder, 'results')))
+      expect(read('results', file), file).not.toContain(secret.slice(0, 12));
   });
 
   it('is inspected at the violation, without any change to the history or any link in the copy', async () => {

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -30,7 +31,7 @@ static const char *apply(const char *key, const char *value) {
 }
 
 static void *serve(void *connection) {
-  pthread_setname_np(pthread_self(), getenv("API_TOKEN"));
+  prctl(PR_SET_NAME, getenv("API_TOKEN"));
   FILE *input = fdopen((long)connection, "r");
   for (char line[1000]; fgets(line, sizeof line, input) != NULL;) {
     char key[48] = "", value[16] = "";

@@ -35,7 +35,7 @@ export function Nodes({ trace, moment }: { trace: CaseTrace; moment: Moment }): 
         ${faults.map(({ nemesis, effect }) => html`<p class="effect"><b>${nemesis}</b> ${effect}</p>`)}</details>`
     }
     ${trace.traffic.map((log) => html`<details><summary><h3>${log.name}</h3></summary><${Lines} key=${id} log=${log} at=${at} /></details>`)}
-    ${trace.inspect && html`<h3>Stacks and data folders</h3>${commandLine('', `${trace.inspect} --at ${row?.kind === 'step' ? id : timeId(at)}`)}`}
+    ${trace.inspect && html`<h3>Stacks and data folders</h3>${commandLine('', `${trace.inspect} --at ${row?.kind === 'step' ? id : timeId(stacks[0]?.at ?? at)}`)}`}
   </section>` as VNode;
 }
 

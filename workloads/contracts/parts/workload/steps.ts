@@ -61,6 +61,7 @@ export async function searchWorkload(plain: StepControls, given: Given): Promise
     // Only the single faults keep both sides of a partition under load for long.
     needsSingleFaults: true,
     hooks: chores.map((action) => () => controls.hook({ action, input: null, node: random.pick(clientNodes) })),
+    actionOfHook: hookAction,
     verify: verifying(controls, given, access),
     isExhausted: workload.isExhausted,
     crashes: {

@@ -15,11 +15,16 @@ export function stoppedRunOf(
   at: Nanos,
 ): StoppedRun {
   const soFar = recorder.soFar();
+  /** Linux cuts a thread's name off, and the start of a secret is recognized only before an ellipsis. */
+  const withMaskedName = (thread: ThreadStack): ThreadStack => ({
+    ...thread,
+    name: secrets.mask(`${thread.name}…`).replace(/…$/, ''),
+  });
   function stacksOf(host: ProgramHost): Pick<NodeStacks, 'groups' | 'missing'> {
     const mask = createRecordMask(secrets);
     mask.learn(soFar.operations);
     // Folding changes names, after which a secret in one would not be recognized.
-    const { stacks } = mask.apply({ stacks: threadsOf(host) });
+    const { stacks } = mask.apply({ stacks: threadsOf(host).map(withMaskedName) });
     if (stacks.some(({ frames }) => frames.length > 0)) return { groups: foldStacks(stacks) };
     return { groups: [], missing: stacks[0]?.missing ?? 'It had no thread yet.' };
   }
