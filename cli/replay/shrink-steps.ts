@@ -22,8 +22,9 @@ import { createSession } from '../../harness/suite/runners/session.ts';
 import { shrinkBySteps } from '../../harness/suite/shrink/by-steps.ts';
 import { createPool, defaultWorkers } from '../../harness/suite/workers/pool.ts';
 import { proofLines } from '../../reports/contract.ts';
-import { shrunkSize } from '../../reports/model.ts';
+import { findingSentence, shrunkSize } from '../../reports/model.ts';
 import { storedReplay } from '../../reports/replay-command.ts';
+import { insideLines } from '../../reports/terminal/stacks.ts';
 import type { ShrinkSummary } from '../output/shrink-text.ts';
 import { refuseWorld } from './refusals.ts';
 
@@ -105,7 +106,9 @@ export async function shrinkSteps(context: Context, history: History, options: O
   const lines = [
     `${anomaly} in ${shrunkSize(shrunk)}`,
     '',
+    findingSentence(finding),
     ...proofLines(finding),
+    ...insideLines(finding, summary.report),
     '',
     `replay   ${summary.replay}`,
     `report   ${summary.report}`,
