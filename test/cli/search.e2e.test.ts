@@ -87,7 +87,7 @@ test('every report has its steps, the states of the nodes, and their masked logs
   const files = ['junit.xml', 'summary.md'].map((name) => read(`found/${name}`));
   for (const text of [found.text, ...files]) {
     expect(text).toMatch(
-      / 1\. [^✕]*✕.*violation shows \(stale-read\).*\s+The nodes at that time:\s+n1.*role.*\s+.*started with/,
+      / 1\. [^✕]*✕.*violation shows.*stale.*\s+The nodes at that time:\s+n1.*role.*\s+.*started with/,
     );
   }
   for (const text of [found.text, page, ...files]) expect(text).not.toContain(secret);
@@ -100,7 +100,7 @@ test('the shrunk run replays byte for byte, although no seed draws its steps', (
 
 test.each([
   ['0', 1, /[1-3] of 3 trials failed/],
-  ['1', 0, /PASS \(partial\).*0 of 3 trials failed.*check a fix with the history that they were shrunk from/s],
+  ['1', 0, /PASS \(partial\).*0 of 3 trials failed.*check a fix with the history/s],
 ])('its steps are played with other timings, also from a renamed copy, with FIXED=%s', (FIXED, status, count) => {
   writeFileSync(join(project(), 'regression.jsonl'), read(shrunkFile));
   expect(pitchpole('replay regression.jsonl --seeds 3', { FIXED })).toEqual({

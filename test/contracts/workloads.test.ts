@@ -96,7 +96,7 @@ it.each(['set', 'deliveries'] as const)(
   async (workload) => {
     const calm: Round = { ...roundOf([100, 'all', { do: 'silence' }]), ending: 'read' };
     const { verdicts } = await search(serviceOf(workload, 'takes-over'), playing(calm, longCut, calm, calm));
-    expect(stepsIn(verdicts)).toMatch(/Round 2 \(.*is cut off/s);
+    expect(stepsIn(verdicts)).toMatch(/Round 2 \(.*are cut off/s);
     expect(failedEpisodeOf(verdicts)).toBe(2);
   },
 );
@@ -176,7 +176,8 @@ it("quotes the leader's error beside the refusals of its followers", async () =>
       : { invoke: (_, done) => done({ type: 'fail', error: 'not the leader' }), close() {} };
   const service = serviceOf('set', 'stays-read-only', { clients: { deliveries: leaderOnly } });
   const { verdicts } = await search(service, playing(restart));
-  expect(stepsIn(verdicts)).toContain('(n1: HTTP 500; n2: not the leader; n3: not the leader)');
+  const sentences = verdicts.flatMap(({ anomalies }) => anomalies.map(({ because }) => because));
+  expect(sentences.join()).toContain('(n1: HTTP 500; n2: not the leader; n3: not the leader)');
 });
 
 it('names the lost answers that a short run has not had', async () => {
