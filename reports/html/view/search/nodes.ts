@@ -4,6 +4,7 @@ import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Nanos } from '#harness/core/model/types';
+import { isProgramFrame } from '#harness/core/trace/fold-stacks';
 import type { NodeStacks, StackGroup } from '#harness/core/trace/stacks';
 import type { Line, Log, NodeRecords } from '#reports/search/records';
 import type { CaseTrace } from '#reports/search/trace';
@@ -83,11 +84,8 @@ const stacksOf = ({ node, at, groups, missing }: NodeStacks, chosen: Nanos): unk
   html`<h3>Stacks of ${node}${at !== chosen && ` at ${timestampText(at)}`}</h3>
     ${missing && html`<p class="stack quiet">${visible(missing)}</p>`}${groups.map(groupOf)}`;
 
-/** Every waiting thread ends in these, so they do not tell one from another. */
-const ofRuntime = /^(runtime|sync|syscall|internal)[./]/;
-
 function groupOf({ count, title, frames }: StackGroup): unknown {
-  const telling = frames.find(({ name }) => !ofRuntime.test(name)) ?? frames[0];
+  const telling = frames.find(isProgramFrame) ?? frames[0];
   return html`<details class="stack"><summary>${visible(telling?.name ?? '')} <span class="quiet">${count > 1 && `${count} × `}${visible(title)}</span></summary>
     <ol>${frames.map(({ name, place = '' }) => html`<li>${visible(name)} <span class="quiet">${visible(place)}</span></li>`)}</ol></details>`;
 }
