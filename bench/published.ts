@@ -150,7 +150,11 @@ function runRelease(one: Case, release: Release, seed: string): Result {
   if (release === 'fixed') inconclusive += scenarios.filter(({ outcome }) => outcome === 'INCONCLUSIVE').length;
   const failures = scenarios
     .filter(({ outcome }) => outcome === 'FAIL')
-    .flatMap(({ flaw, fixed }) => anomaliesOf(fixed).map((anomaly) => `${flaw.name}:${anomaly}`));
+    .flatMap(({ flaw, fixed, search }) => {
+      // With --keep-going, the run that is shown has only the first failure.
+      const runs = search?.failures.map(({ run }) => run) ?? [fixed];
+      return [...new Set(runs.flatMap(anomaliesOf))].map((anomaly) => `${flaw.name}:${anomaly}`);
+    });
   const undecided = scenarios
     .filter(({ outcome }) => outcome !== 'FAIL' && outcome !== 'PASS')
     .map(({ flaw, outcome }) => `${flaw.name} ${outcome}`);
