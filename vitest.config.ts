@@ -42,15 +42,15 @@ const isolated = [
   'harness/worlds/docker/{other-engines,clients/client-ports,engine/credentials,nodes/container-node}.test.ts',
   'harness/worlds/docker/agent/clock/*.test.ts',
   'harness/worlds/process/*.test.ts',
-  'harness/points/{explorer,recorded/verdicts}.test.ts',
-  'harness/service/changes/mysql.test.ts',
-  'harness/record/command/suite.test.ts',
+  'harness/applications/points/{explorer,recorded/verdicts}.test.ts',
+  'harness/applications/changes/mysql.test.ts',
+  'harness/applications/record/command/suite.test.ts',
   'harness/worlds/sim/{guard,seal,library/library,node/program,node/conformance/conformance}.test.ts',
   'harness/worlds/sim/lockstep/*.test.ts',
   'scripts/release/run.test.ts',
   'targets/packages/parts/install.test.ts',
   'test/compatibility/deprecated-names.test.ts',
-  'test/services/stub-memory.test.ts',
+  'test/applications/stub-memory.test.ts',
 ];
 
 /** Chromium drops its open requests when a network interface appears, so `npm test` does not run this beside containers. */

@@ -2,9 +2,9 @@
  * How `record` scales with a test suite, against a server in this process. Each test has ten requests, and each flow ten writes.
  * The time should follow the number of distinct flows, and hardly that of the tests.
  */
-import { personAt, serve } from '../harness/record/server.fixture.ts';
-import { recordInProcess } from '../harness/record/testing.ts';
-import { runSuite, tracker } from '../harness/record/tracker.fixture.ts';
+import { personAt, serve } from '../harness/applications/record/server.fixture.ts';
+import { recordInProcess } from '../harness/applications/record/testing.ts';
+import { runSuite, tracker } from '../harness/applications/record/tracker.fixture.ts';
 
 /** Resolves to the seconds from the end of the suite to the config. */
 async function measure(tests: number, shapes: number, baseline?: number): Promise<number> {

@@ -5,10 +5,10 @@
  *   npm run bench -- rewind [postgres mariadb mysql mongodb redis] [--repeats 15]
  */
 import { parseArgs } from 'node:util';
-import { observe } from '../harness/service/changes/observer.ts';
+import { observe } from '../harness/applications/changes/observer.ts';
 import { type Store, storesIn } from '../harness/service/stores/find.ts';
-import { models } from '../test/services/rewinding/models.ts';
-import { servers, startStack } from '../test/services/rewinding/stack.ts';
+import { models } from '../test/applications/rewinding/models.ts';
+import { servers, startStack } from '../test/applications/rewinding/stack.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

@@ -4,10 +4,10 @@
  */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { changing, profileWith } from '../harness/applications/points/check/execution.fixture.ts';
+import { differencesOf } from '../harness/applications/points/check/rules.ts';
 import { createDataMask } from '../harness/core/secrets/data.ts';
 import { createSecrets } from '../harness/core/secrets/secrets.ts';
-import { changing, profileWith } from '../harness/points/check/execution.fixture.ts';
-import { differencesOf } from '../harness/points/check/rules.ts';
 
 setFlagsFromString('--expose-gc');
 const collectGarbage: () => void = runInNewContext('gc');

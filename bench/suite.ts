@@ -1,8 +1,8 @@
 /** How the analysis of a recorded suite scales: ten times the requests, of the same shapes, should take about ten times as much. */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { Neighbours } from '../harness/points/recorded/neighbours.ts';
-import { cartTest, recording } from '../harness/points/recorded/recording.fixture.ts';
+import { Neighbours } from '../harness/applications/points/recorded/neighbours.ts';
+import { cartTest, recording } from '../harness/applications/points/recorded/recording.fixture.ts';
 
 setFlagsFromString('--expose-gc');
 const collectGarbage: () => void = runInNewContext('gc');

@@ -17,6 +17,7 @@ export const topFolders = [
 ];
 
 const parts = ['checkers', 'workloads', 'nemeses'];
+const applications = ['applications', 'changes', 'record', 'points'];
 const patternFiles = ['targets/mechanisms/*/patterns.ts', 'targets/mechanisms/*/{patterns,nemeses,workloads,checkers}'];
 const contractLayer = { folders: ['core', 'service', ...parts], packages: ['zod'], seeded: true };
 
@@ -55,10 +56,13 @@ const layers = [
   { files: ['harness/histories'], folders: ['core'], packages: ['node:*', 'zod'] },
   { files: ['harness/worlds/compose'], folders: ['core', 'docker'] },
   { files: ['harness/service'], folders: ['core', 'common'] },
-  { files: ['harness/record'], folders: ['core', 'common', 'service'] },
-  { files: ['harness/record/command'], folders: ['core'], packages: ['node:*', 'execa'] },
-  { files: ['harness/points'], folders: ['core', 'service', 'record'] },
-  { files: ['harness/assembly', 'harness/*.ts'], folders: ['core', 'service', 'record', 'points'] },
+  { files: ['harness/applications'], folders: ['core', 'common', 'service'] },
+  { files: ['harness/applications/record'], folders: ['core', 'common', 'service', 'changes'] },
+  { files: ['harness/applications/record/command'], folders: ['core'], packages: ['node:*', 'execa'] },
+  { files: ['harness/applications/points'], folders: ['core', 'service', 'changes', 'record'] },
+  // It counts its disks with the budget and the ledger of points.
+  { files: ['harness/crash-states'], folders: ['core', 'service', 'applications', 'points'] },
+  { files: ['harness/assembly', 'harness/*.ts'], folders: ['core', 'service', ...applications, 'crash-states'] },
   { files: ['harness/run'], folders: ['core', 'sim', 'docker'] },
   { files: ['harness/suite', 'harness/mutate'], folders: ['core', 'sim', 'run', 'suite', 'histories'] },
   { files: ['harness/configuration'], folders: ['core', 'common', 'run'], packages: ['node:*'] },
@@ -97,8 +101,8 @@ const harnessFolders = [
   'docker',
   'compose',
   'service',
-  'points',
-  'record',
+  ...applications,
+  'crash-states',
   'assembly',
   'process',
   'histories',

@@ -1,9 +1,10 @@
 /** The format of `pitchpole crash <service> --json`. */
+
+import type { Coverage } from '../../harness/applications/points/learn/coverage.ts';
 import type { Finding, RunResult, SuiteResult } from '../../harness/core/model/finding.ts';
 import type { Validity } from '../../harness/core/model/verdict.ts';
 import type { Outcome } from '../../harness/core/test/outcome.ts';
 import type { Sweep } from '../../harness/core/test/points.ts';
-import type { Coverage } from '../../harness/points/learn/coverage.ts';
 import { pageOf } from '../../reports/model.ts';
 import { pointReplay } from '../../reports/replay-command.ts';
 import { doubtsOf } from '../../reports/terminal/points.ts';

@@ -3,10 +3,10 @@
 import { basename, relative, resolve } from 'node:path';
 import type { Context } from '../../controller/context.ts';
 import { noSuch } from '../../controller/options/values.ts';
+import type { Endpoint, Published } from '../../harness/applications/record/capture/exchange.ts';
+import { publishedBy } from '../../harness/applications/record/capture/ports.ts';
 import type { SystemContainer } from '../../harness/core/model/stack/container.ts';
 import { HarnessError, messageWithHint } from '../../harness/core/util/errors.ts';
-import type { Endpoint, Published } from '../../harness/record/capture/exchange.ts';
-import { publishedBy } from '../../harness/record/capture/ports.ts';
 import type { Service } from '../../harness/service/service.ts';
 import { composeFile } from '../../harness/worlds/compose/compose-file.ts';
 import type { ComposeFiles } from '../../harness/worlds/compose/find-files.ts';

@@ -1,13 +1,13 @@
 /** Records the requests that a command or a person sends to a new stack. */
 import { fstatSync } from 'node:fs';
 import { createInterface } from 'node:readline';
+import { type Endpoint, type Exchange, isWrite, lineOf } from '../../harness/applications/record/capture/exchange.ts';
+import type { Ports } from '../../harness/applications/record/capture/ports.ts';
+import { openProxy, type RecordingProxy } from '../../harness/applications/record/capture/proxy.ts';
+import { type Access, openAccess } from '../../harness/applications/record/command/access.ts';
+import { runCommand } from '../../harness/applications/record/command/command.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
-import { type Endpoint, type Exchange, isWrite, lineOf } from '../../harness/record/capture/exchange.ts';
-import type { Ports } from '../../harness/record/capture/ports.ts';
-import { openProxy, type RecordingProxy } from '../../harness/record/capture/proxy.ts';
-import { type Access, openAccess } from '../../harness/record/command/access.ts';
-import { runCommand } from '../../harness/record/command/command.ts';
 import type { Context } from '../context.ts';
 import { type Stack, stopped } from './stack.ts';
 

@@ -1,12 +1,13 @@
 /** Says what a repair compares, how far it is, and what each flow leaves out. */
+
+import { lineOf } from '../../harness/applications/record/capture/exchange.ts';
+import { warningsAbout } from '../../harness/applications/record/check/explain.ts';
+import { stepsIn } from '../../harness/applications/record/plan/plan.ts';
+import type { Repaired, RepairOptions } from '../../harness/applications/record/repair/repair.ts';
+import { isRight } from '../../harness/applications/record/repair/search.ts';
 import { formatDuration } from '../../harness/core/measure/format.ts';
 import { milliseconds } from '../../harness/core/model/define.ts';
 import { maskSecrets } from '../../harness/core/secrets/classify.ts';
-import { lineOf } from '../../harness/record/capture/exchange.ts';
-import { warningsAbout } from '../../harness/record/check/explain.ts';
-import { stepsIn } from '../../harness/record/plan/plan.ts';
-import type { Repaired, RepairOptions } from '../../harness/record/repair/repair.ts';
-import { isRight } from '../../harness/record/repair/search.ts';
 import { plural, visible } from '../../reports/text.ts';
 import type { Context } from '../context.ts';
 import type { Stack } from './stack.ts';

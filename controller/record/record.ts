@@ -2,19 +2,25 @@
 
 import { lstatSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
+import { type Endpoint, isSameEndpoint, type Published } from '../../harness/applications/record/capture/exchange.ts';
+import type { Har } from '../../harness/applications/record/capture/har.ts';
+import { reservePorts } from '../../harness/applications/record/capture/ports.ts';
+import { explain } from '../../harness/applications/record/check/explain.ts';
+import { replay } from '../../harness/applications/record/check/replay.ts';
+import { checkTwice, type Subject } from '../../harness/applications/record/check/trial.ts';
+import { firstPlan } from '../../harness/applications/record/plan/plan.ts';
+import { stepsFor } from '../../harness/applications/record/plan/steps.ts';
+import { nameOfFlow, type Repaired, repairAll } from '../../harness/applications/record/repair/repair.ts';
+import { createKeys } from '../../harness/applications/record/repair/runner.ts';
+import { isRight } from '../../harness/applications/record/repair/search.ts';
+import {
+  configText,
+  type Program,
+  programOf,
+  type Site,
+  variableNotes,
+} from '../../harness/applications/record/write/config.ts';
 import { errorMessage, HarnessError } from '../../harness/core/util/errors.ts';
-import { type Endpoint, isSameEndpoint, type Published } from '../../harness/record/capture/exchange.ts';
-import type { Har } from '../../harness/record/capture/har.ts';
-import { reservePorts } from '../../harness/record/capture/ports.ts';
-import { explain } from '../../harness/record/check/explain.ts';
-import { replay } from '../../harness/record/check/replay.ts';
-import { checkTwice, type Subject } from '../../harness/record/check/trial.ts';
-import { firstPlan } from '../../harness/record/plan/plan.ts';
-import { stepsFor } from '../../harness/record/plan/steps.ts';
-import { nameOfFlow, type Repaired, repairAll } from '../../harness/record/repair/repair.ts';
-import { createKeys } from '../../harness/record/repair/runner.ts';
-import { isRight } from '../../harness/record/repair/search.ts';
-import { configText, type Program, programOf, type Site, variableNotes } from '../../harness/record/write/config.ts';
 import type { Service } from '../../harness/service/service.ts';
 import { plural, visible } from '../../reports/text.ts';
 import type { Context } from '../context.ts';

@@ -1,11 +1,12 @@
 /** Finds the tasks in a recording, and refuses one that has none or is too large. */
+
+import { type Exchange, isStatic, lineOf } from '../../harness/applications/record/capture/exchange.ts';
+import { firstPlan } from '../../harness/applications/record/plan/plan.ts';
+import { selectRequests } from '../../harness/applications/record/plan/requests.ts';
+import { type Task, tasksIn } from '../../harness/applications/record/plan/split.ts';
+import { stepsFor } from '../../harness/applications/record/plan/steps.ts';
+import { isOnlyLogin } from '../../harness/applications/record/repair/starts.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
-import { type Exchange, isStatic, lineOf } from '../../harness/record/capture/exchange.ts';
-import { firstPlan } from '../../harness/record/plan/plan.ts';
-import { selectRequests } from '../../harness/record/plan/requests.ts';
-import { type Task, tasksIn } from '../../harness/record/plan/split.ts';
-import { stepsFor } from '../../harness/record/plan/steps.ts';
-import { isOnlyLogin } from '../../harness/record/repair/starts.ts';
 import { plural } from '../../reports/text.ts';
 import type { Context } from '../context.ts';
 

@@ -1,6 +1,6 @@
 /** A service whose requests come from its actions. */
 
-import type { TestedApplication } from '../points/application.ts';
+import type { TestedApplication } from '../applications/points/application.ts';
 import { resolveActions } from '../service/actions/action.ts';
 import { isFlow } from '../service/actions/flow.ts';
 import { assembled } from '../service/actions/workload.ts';

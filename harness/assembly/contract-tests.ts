@@ -2,7 +2,7 @@
 
 import type { FailurePattern } from '../core/model/target.ts';
 import { defined } from '../core/util/defined.ts';
-import { crashStatesOf, whyInapplicable } from '../points/crash-states/pattern.ts';
+import { crashStatesOf, whyInapplicable } from '../crash-states/pattern.ts';
 import type { ContractService, ContractTests } from '../service/contracts/contract.ts';
 import type { Store } from '../service/contracts/store.ts';
 import { mistake } from '../service/mistakes.ts';

@@ -3,13 +3,13 @@
  * reproduce, so each combination of workload and fault becomes a pattern that it must pass.
  */
 
+import { recordedClient } from '../applications/points/recorded/client.ts';
+import { withPointTests } from '../applications/points/tests.ts';
 import { actionsWorkload } from '../core/measure/application.ts';
 import type { ClientFactory, Connection, Scenario, Target } from '../core/model/target.ts';
 import type { NodeId } from '../core/model/types.ts';
 import type { Checker } from '../core/model/verdict.ts';
 import { defined } from '../core/util/defined.ts';
-import { recordedClient } from '../points/recorded/client.ts';
-import { withPointTests } from '../points/tests.ts';
 import { validateAccepted } from '../service/accept.ts';
 import { clientOf, settingsOf } from '../service/actions/client.ts';
 import { logInAll, setUp, tryOut } from '../service/actions/trial.ts';

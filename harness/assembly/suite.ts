@@ -1,7 +1,7 @@
 /** A service whose requests come from its own test suite. */
-import type { TestedApplication } from '../points/application.ts';
-import { publishedBy, reservePorts } from '../record/capture/ports.ts';
-import { createSuite } from '../record/command/suite.ts';
+import type { TestedApplication } from '../applications/points/application.ts';
+import { publishedBy, reservePorts } from '../applications/record/capture/ports.ts';
+import { createSuite } from '../applications/record/command/suite.ts';
 import { mistake, preview } from '../service/mistakes.ts';
 import { layoutOf } from '../service/nodes.ts';
 import { promiseKeys, type ServicePromises } from '../service/promises.ts';

@@ -2,9 +2,9 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { contentOf } from '../applications/secrets/leaky-service.ts';
 import { useProject } from '../docs/guides/project.ts';
 import { provideOfficialImages } from '../examples/images.ts';
-import { contentOf } from '../services/secrets/leaky-service.ts';
 import { run } from '../testing/program.ts';
 
 const password = 'canary-password-1';

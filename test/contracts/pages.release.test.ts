@@ -21,7 +21,7 @@ import { renderFinding } from '../../reports/html/render.ts';
 import { findingSentence, findingSituation } from '../../reports/model.ts';
 import { targets } from '../../targets/catalogue.ts';
 import { contracts } from '../../workloads/contracts/index.ts';
-import { tryPoints } from '../services/serial/try-points.ts';
+import { tryPoints } from '../applications/serial/try-points.ts';
 import { lacksChromium, launchChromium, openPage, violationsIn } from '../testing/chromium.ts';
 
 const viewport = { width: 1366, height: 768 };

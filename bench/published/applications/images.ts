@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import type { ImageRecipe } from '#harness/core/model/target';
 import { connectEngine } from '#harness/worlds/docker/engine/engine';
 import { targetImage } from '#harness/worlds/docker/images/images';
+import { mongodb } from '#test/applications/protocols/servers';
 import { provideOfficialImages } from '#test/examples/images';
-import { mongodb } from '#test/services/protocols/servers';
 
 interface Packages {
   readonly pip?: readonly string[];

@@ -22,7 +22,7 @@ learnVariables(
     ['MAX_TOKENS', '500'],
     ['PEPPER', 'made-up-pepper'],
     ['OTHER', 'by-its-use'],
-    ['ALERT_WEBHOOK', 'https://hooks.test/services/T0-made-up'],
+    ['ALERT_WEBHOOK', 'https://hooks.test/applications/T0-made-up'],
   ]),
   ['OTHER'],
 );

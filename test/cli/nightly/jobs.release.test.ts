@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { readSuite } from '#harness/histories/store';
+import { freePort } from '../../applications/suites/polls.ts';
 import { provideImages } from '../../examples/images.ts';
-import { freePort } from '../../services/suites/polls.ts';
 import { root } from '../../testing/program.ts';
 import { type Morning, onGithub, onGitlab, onKubernetes, type Variables } from './pipeline.ts';
 
@@ -50,7 +50,7 @@ beforeAll(async () => {
   const clone = join(scratch, 'pitchpole');
   mkdirSync(clone);
   await execa('npm', ['pack', '--ignore-scripts', '--pack-destination', clone], { cwd: root });
-  cpSync(join(root, 'test/services/suites/polls'), project, { recursive: true });
+  cpSync(join(root, 'test/applications/suites/polls'), project, { recursive: true });
   writeFileSync(join(project, 'package.json'), '{ "name": "polls", "scripts": { "test": "node suite.mjs" } }');
   // As in GitHub's template for Node.js.
   writeFileSync(join(project, '.gitignore'), 'node_modules\n*.tgz\n');

@@ -4,7 +4,7 @@ import { crashesAt, diskAfter, isKill, writeBackOf } from '#harness/core/disks/c
 import { allows, upTo } from '#harness/core/disks/disks.fixture';
 import { PageCache } from '#harness/core/disks/page-cache';
 import { createRandom } from '#harness/core/util/random';
-import { digestOf } from '#harness/points/crash-states/plan';
+import { digestOf } from '#harness/crash-states/plan';
 import { useTracedPerl } from './traced-perl.ts';
 
 /** Changes three files at random, in whole pages, from two processes. */

@@ -1,5 +1,5 @@
 /**
- * Connections between real clients and servers, from `test/services/protocols`. A file lists the calls that it holds, each after a
+ * Connections between real clients and servers, from `test/applications/protocols`. A file lists the calls that it holds, each after a
  * `#`, and then each turn: its connection, its side, and its bytes in Base64.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,8 +1,0 @@
-import type { Suite } from '../record/command/suite.ts';
-import type { Application } from '../service/actions/workload.ts';
-
-/** An application whose points are tested. */
-export interface TestedApplication extends Application {
-  /** Sends the requests, in place of `actions`. */
-  readonly suite?: Suite;
-}
