@@ -15,7 +15,7 @@ import { assert } from '../harness/core/util/errors.ts';
 import { createRandom } from '../harness/core/util/random.ts';
 import { plan } from '../harness/crash-states/plan.ts';
 import { recordingOf } from '../harness/crash-states/recording.ts';
-import type { Step } from '../harness/crash-states/script.ts';
+import type { PlayedMove } from '../harness/crash-states/script.ts';
 import { provideImages } from '../test/examples/images.ts';
 import { program } from '../test/testing/program.ts';
 import { type Case, readCases } from './published/case.ts';
@@ -48,7 +48,7 @@ console.log(
 /** Of the trace and the plan of a store that appends to a log, syncs it, and updates a table without a sync. */
 async function peakBytes(writes: number): Promise<number> {
   const trace = new TraceBuilder().create('./log').create('./table').sync('.');
-  const steps = upTo(writes).map((number): Step => {
+  const steps = upTo(writes).map((number): PlayedMove => {
     const from = trace.operations.length + 0.6;
     trace
       .write('./log', 2 * number, 2)

@@ -91,10 +91,10 @@ function countText(value: Json, times: number, of: number): string {
   return visible(`→ ${plural(of, 'value')}, ${times === 0 ? 'without' : 'with'} ${jsonText(value, 20)}${repeats}`);
 }
 
-type Step = readonly [verb: Json, key: Json, value: Json];
+type MicroOperation = readonly [verb: Json, key: Json, value: Json];
 
 /** The steps of a committed transaction, with their results. */
-function stepsOf({ action, completion }: Operation): Step[] {
+function stepsOf({ action, completion }: Operation): MicroOperation[] {
   if (action !== 'txn' || completion.type !== 'ok' || !Array.isArray(completion.output)) return [];
   return completion.output.map((step: Json) => {
     const [verb = null, key = null, value = null]: readonly Json[] = Array.isArray(step) ? step : [];
@@ -117,7 +117,7 @@ export function transactionText(operation: Operation): string | undefined {
 }
 
 /** Formats one step of a transaction. Of a long list it shows the end, because that is what appends change. */
-function stepText([verb, key, value]: Step, elements: number): string {
+function stepText([verb, key, value]: MicroOperation, elements: number): string {
   const isLong = Array.isArray(value) && value.length > elements;
   const end = isLong
     ? `[…,${jsonText(value.slice(-elements), 10 * elements).slice(1)}`

@@ -39,7 +39,7 @@ export const replicatedSet = defineWorkload({
   checkers: () => [replicas()],
 });
 
-interface Round {
+interface ReadRound {
   readonly nodes: readonly NodeId[];
   readonly deadline: Nanos;
   readonly round: number;
@@ -48,7 +48,7 @@ interface Round {
 }
 
 /** Tries the nodes in turn, because only the leader may accept writes. Each attempt has a new marker. */
-function writeMarker(round: Round, notBefore: Nanos): Generator {
+function writeMarker(round: ReadRound, notBefore: Nanos): Generator {
   const { nodes, marker, deadline } = round;
   const node = nodes[(-marker - 1) % nodes.length] as NodeId;
   return perform({ action: 'add', input: marker, node }, notBefore, ({ type }, at) => {
@@ -58,7 +58,7 @@ function writeMarker(round: Round, notBefore: Nanos): Generator {
 }
 
 /** Reads each node until it has the marker. After the deadline, each one gets a last attempt. */
-function readReplicas(round: Round, [node, ...others]: readonly NodeId[], notBefore: Nanos): Generator {
+function readReplicas(round: ReadRound, [node, ...others]: readonly NodeId[], notBefore: Nanos): Generator {
   const { marker, deadline } = round;
   if (node === undefined)
     return round.round < rounds ? writeMarker({ ...round, round: round.round + 1, marker: marker - 1 }, 0) : nothing;

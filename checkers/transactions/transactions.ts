@@ -37,9 +37,9 @@ export const registersOf = (operations: readonly Operation[]): Transaction<Regis
 
 const nothing: readonly never[] = [];
 
-type Step = readonly [Json, Json, Json];
+type MicroOperation = readonly [Json, Json, Json];
 /** Returns the step itself if it needs no change, so that a large history is not held twice. */
-type Translate<Op> = (step: Step, known: boolean) => Op | undefined;
+type Translate<Op> = (step: MicroOperation, known: boolean) => Op | undefined;
 
 function transactionsOf<Op>(operations: readonly Operation[], translate: Translate<Op>): Transaction<Op>[] | string {
   // Allocated once, because growing a long list leaves its shorter copies behind.
@@ -69,9 +69,9 @@ function transactionsOf<Op>(operations: readonly Operation[], translate: Transla
   return transactions;
 }
 
-function asStep(step: Json): Step {
+function asStep(step: Json): MicroOperation {
   const parts: readonly Json[] = Array.isArray(step) ? step : [];
-  return parts.length === 3 ? (parts as Step) : [parts[0] ?? null, parts[1] ?? null, parts[2] ?? null];
+  return parts.length === 3 ? (parts as MicroOperation) : [parts[0] ?? null, parts[1] ?? null, parts[2] ?? null];
 }
 
 const isScalar = (value: Json): value is number | string => typeof value === 'number' || typeof value === 'string';

@@ -2,7 +2,7 @@
 import { isNode, LineCounter, parseDocument } from 'yaml';
 import { z } from 'zod';
 import type { Changes } from '../../harness/core/model/types.ts';
-import type { Move, Round, Step, Trigger } from '../../harness/core/search/round.ts';
+import type { Move, Round, RoundStep, Trigger } from '../../harness/core/search/round.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { suggestion } from '../options/values.ts';
@@ -62,7 +62,7 @@ function contentOf(document: { toJS(): unknown }, file: string): unknown {
   }
 }
 
-function stepOf(given: object, path: Path, source: Source): Step {
+function stepOf(given: object, path: Path, source: Source): RoundStep {
   const { trigger, delayMs, role, move, stream } = check(stepSchema, given, path, source);
   check(stepSchema.extend({ ...triggers[trigger], ...moves[move] }).strict(), given, path, source);
   const line = source.lineOf(path);

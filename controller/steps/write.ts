@@ -2,7 +2,7 @@
 import { Document, isMap, isScalar, visit } from 'yaml';
 import { playedRoundsOf } from '../../harness/core/measure/episodes.ts';
 import type { History, Nanos } from '../../harness/core/model/types.ts';
-import type { Round, Step } from '../../harness/core/search/round.ts';
+import type { Round, RoundStep } from '../../harness/core/search/round.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 
 /** Undefined if the history has no stored rounds. */
@@ -31,7 +31,7 @@ const sitesBetween = ({ faults }: History, from: Nanos, to: Nanos): string[] => 
 const fieldsOfRound = ({ kind, rate, hooksEveryMs, ending, stream, steps }: Round, sites: string[]): object =>
   defined({ kind, rate, hooksEveryMs, ending, stream, steps: steps.map((step) => fieldsOfStep(step, sites)) });
 
-function fieldsOfStep({ trigger, delayMs, role, move, stream }: Step, sites: string[]): object {
+function fieldsOfStep({ trigger, delayMs, role, move, stream }: RoundStep, sites: string[]): object {
   const { on, ...ofTrigger } = trigger;
   const { do: name, ...ofMove } = move;
   return {

@@ -165,22 +165,22 @@ const repeated = (nemesis: string): FaultPlan => ({
   gap: [seconds(3), seconds(4)],
 });
 
-type Step = FaultRule & { readonly lasts: Range };
+type TimedFault = FaultRule & { readonly lasts: Range };
 
-const step = (nemesis: string, options: JsonObject, lasts: Range = [seconds(1), seconds(2)]): Step => ({
+const step = (nemesis: string, options: JsonObject, lasts: Range = [seconds(1), seconds(2)]): TimedFault => ({
   nemesis,
   options,
   lasts,
 });
 
 /** The faults of the standard tests. `next` and `peers` are resolved during the run (`harness/run/sequence/rotation.ts`). */
-function roundsOf({ leads, scenario }: TestedService, nodes: number): Readonly<Record<string, readonly Step[]>> {
+function roundsOf({ leads, scenario }: TestedService, nodes: number): Readonly<Record<string, readonly TimedFault[]>> {
   // Longer than common election timeouts.
   const election: Range = [seconds(3), seconds(4)];
   const brief: Range = [seconds(1), milliseconds(1500)];
-  const onLeader = (nemesis: string, options: JsonObject): Step[] =>
+  const onLeader = (nemesis: string, options: JsonObject): TimedFault[] =>
     leads === undefined || nodes < 2 ? [] : [step(nemesis, { ...options, patienceMs: 10_000 }, election)];
-  const onEachService = (nemesis: string): Step[] => [
+  const onEachService = (nemesis: string): TimedFault[] => [
     ...onLeader(nemesis, { target: 'primary' }),
     step(nemesis, { target: 'next' }),
   ];
@@ -223,7 +223,7 @@ function slowTakeovers(mayRestartAll: boolean): Test {
 }
 
 /** Repeats the steps one at a time. The gaps can be short, because they begin only when the service has recovered. */
-function inRounds(steps: readonly Step[]): Test {
+function inRounds(steps: readonly TimedFault[]): Test {
   const [baseline, gap] = [seconds(1), [milliseconds(300), milliseconds(700)] as const];
   const longestRound = steps.reduce((sum, { lasts }) => sum + gap[1] + lasts[1], 0);
   const round = { sequence: steps.map((fault) => ({ ...fault, first: gap })) };

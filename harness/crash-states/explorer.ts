@@ -28,7 +28,7 @@ import { notesOnNewNames } from './new-names.ts';
 import { Observations, unreported } from './observations.ts';
 import { plan, type StatePoint } from './plan.ts';
 import { type KeptPoint, keptPointsOf, tryKept } from './replay.ts';
-import { type FollowUp, Search } from './search.ts';
+import { type FollowUp, DiskSearch } from './search.ts';
 import type { StoreRun } from './session.ts';
 
 /** With the removal of the container, that is two minutes. */
@@ -56,7 +56,7 @@ export class StoreExplorer implements Explorer {
   readonly #notes: string[] = [];
   #points: readonly StatePoint[] = [];
   #tally: Tally = { unit: 'state', tried: 0, left: 0 };
-  #search: Search | undefined;
+  #search: DiskSearch | undefined;
   #skipped: string | undefined;
 
   constructor(store: Store, options: ExploreOptions) {
@@ -183,7 +183,7 @@ export class StoreExplorer implements Explorer {
     const unexplained = this.#observations
       .takeAnomalies()
       .filter(({ name }) => !baseline.findings.some(({ anomaly }) => anomaly.name === name));
-    const search = new Search(run, recording, this.#followUp);
+    const search = new DiskSearch(run, recording, this.#followUp);
     this.#search = search;
     try {
       await this.#tryAll(queue, search, controls);
@@ -200,7 +200,7 @@ export class StoreExplorer implements Explorer {
    * Tries one state of each point in turn. A point returns to the queue until it fails, is skipped or has no state
    * left. While all findings are known failures, a failed point returns too.
    */
-  async #tryAll(queue: StatePoint[], search: Search, { cluster }: Controls): Promise<void> {
+  async #tryAll(queue: StatePoint[], search: DiskSearch, { cluster }: Controls): Promise<void> {
     const failures = new Map<StatePoint, Tried>();
     const total = queue.reduce((sum, { states }) => sum + states.length, 0);
     const spent = new Map<StatePoint, Nanos>();

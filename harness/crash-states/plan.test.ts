@@ -9,7 +9,7 @@ import { notesOnNewNames } from './new-names.ts';
 import { pictureOf } from './picture.ts';
 import { plan, type StatePoint } from './plan.ts';
 import { type Recording, recordingOf } from './recording.ts';
-import { firstStart, type Step } from './script.ts';
+import { firstStart, type PlayedMove } from './script.ts';
 import { sitesOf } from './sites.ts';
 
 type Work = (trace: TraceBuilder) => unknown;
@@ -18,7 +18,7 @@ type Work = (trace: TraceBuilder) => unknown;
 function record(...works: readonly Work[]): Recording {
   const trace = new TraceBuilder();
   const all: Work[] = [() => trace.create('./log').sync('.'), () => trace.send(), () => {}, ...works];
-  const steps = all.map((work, position): Step => {
+  const steps = all.map((work, position): PlayedMove => {
     const from = trace.operations.length + 0.6;
     work(trace);
     return { move: firstStart[position] ?? 'add', from, to: trace.operations.length + 0.4 };

@@ -3,11 +3,11 @@
 import type { FileOperation, FileTrace } from '../core/disks/disk.ts';
 import type { History, Nanos } from '../core/model/types.ts';
 import { itemAt } from '../core/util/asserted.ts';
-import { firstStart, type Step } from './script.ts';
+import { firstStart, type PlayedMove } from './script.ts';
 
 export interface Recording {
   readonly trace: FileTrace;
-  readonly steps: readonly Step[];
+  readonly steps: readonly PlayedMove[];
   readonly history: History;
   /** The time after each operation of the trace, apart from the sends that are no answer. */
   readonly moments: readonly Moment[];
@@ -25,7 +25,7 @@ export interface Moment {
   readonly knownUntil: Nanos;
 }
 
-export function recordingOf(trace: FileTrace, steps: readonly Step[], history: History): Recording {
+export function recordingOf(trace: FileTrace, steps: readonly PlayedMove[], history: History): Recording {
   const answers = steps.map((step) => answerTo(step, trace));
   const moments = trace.operations.flatMap((operation, position): Moment[] => {
     const { at, kind } = operation;
@@ -42,7 +42,7 @@ export function recordingOf(trace: FileTrace, steps: readonly Step[], history: H
 }
 
 /** An answer has left no later than the last write to a socket before the client got it. */
-function answerTo({ move, from, to }: Step, { operations }: FileTrace): FileOperation | undefined {
+function answerTo({ move, from, to }: PlayedMove, { operations }: FileTrace): FileOperation | undefined {
   if (to === Number.POSITIVE_INFINITY || move === 'stop' || move === 'wait') return undefined;
   return operations.findLast(({ kind, at }) => kind === 'send' && from <= at && at <= to);
 }

@@ -30,7 +30,7 @@ export type Move =
   | 'wait';
 
 /** A move as it was played. One that has not ended lasts for ever. */
-export interface Step extends Interval {
+export interface PlayedMove extends Interval {
   readonly move: Move;
 }
 
@@ -56,7 +56,7 @@ export function scriptOf({ remove, compact, savesWithin }: Store): Move[] {
 
 export class Player {
   readonly session: Session;
-  readonly steps: Step[] = [];
+  readonly steps: PlayedMove[] = [];
   readonly #usedNumbers = new Set<number>();
 
   constructor(session: Session) {
@@ -123,13 +123,13 @@ export class Player {
 }
 
 /** The first operation or hook of a step, or else its move. */
-export function invocationOf({ operations, faults }: History, { move, from, to }: Step): Invocation {
+export function invocationOf({ operations, faults }: History, { move, from, to }: PlayedMove): Invocation {
   const hook = faults.find((fault) => fault.nemesis === hookFault && from <= fault.from && fault.from < to);
   if (hook !== undefined) return { action: String(hook.options.action), input: hook.options.input ?? null };
   return operations.find(({ calledAt }) => from <= calledAt && calledAt < to) ?? { action: move, input: null };
 }
 
-export function describeStep(history: History, step: Step): string {
+export function describeStep(history: History, step: PlayedMove): string {
   const { action, key, input } = invocationOf(history, step);
   return truncate([action, key ?? [], input === null ? [] : JSON.stringify(input)].flat().join(' '), 28);
 }

@@ -9,8 +9,8 @@ import { createCauseSearch } from './cause.ts';
 import { Observations } from './observations.ts';
 import { plan } from './plan.ts';
 import { type Moment, recordingOf } from './recording.ts';
-import type { Step } from './script.ts';
-import { Search } from './search.ts';
+import type { PlayedMove } from './script.ts';
+import { DiskSearch } from './search.ts';
 import type { StoreRun } from './session.ts';
 import { sitesOf } from './sites.ts';
 
@@ -56,7 +56,7 @@ function createRun({ isEmptiedByKill = false } = {}): StoreRun {
 
 it('the harm of each try’s own kill does not move the cause of an earlier failure', async () => {
   const trace = new TraceBuilder().create('./db').write('./db', 0).send().write('./db', 1).create('./index').send();
-  const steps: Step[] = [
+  const steps: PlayedMove[] = [
     { move: 'first-start', from: 0, to: 2.1 },
     { move: 'look', from: 2.2, to: 2.3 },
     { move: 'add', from: 2.6, to: 3.4 },
@@ -74,7 +74,7 @@ it('the harm of each try’s own kill does not move the cause of an earlier fail
 it('an early answer has the same name, whichever state shows it first', async () => {
   const trace = new TraceBuilder().create('./db').write('./db', 0).send();
   trace.write('./db', 1).send().write('./db', 2).send();
-  const steps: Step[] = [
+  const steps: PlayedMove[] = [
     { move: 'first-start', from: 0, to: 2.1 },
     { move: 'look', from: 2.2, to: 2.3 },
     { move: 'add', from: 2.6, to: 2.7 },
@@ -102,7 +102,7 @@ it('an early answer has the same name, whichever state shows it first', async ()
 it('a failure that the host cannot repeat is one suspicion, and one in the first start is a note', async () => {
   const trace = new TraceBuilder().create('./db').write('./db', 0).send();
   for (let count = 0; count < 2; count++) trace.truncate('./db', 0).write('./db', 0).send();
-  const steps: Step[] = [
+  const steps: PlayedMove[] = [
     { move: 'first-start', from: 0, to: 2.4 },
     { move: 'look', from: 2.6, to: 3.4 },
     { move: 'add', from: 3.45, to: 3.5 },
@@ -110,7 +110,7 @@ it('a failure that the host cannot repeat is one suspicion, and one in the first
     { move: 'compact', from: 6.6, to: 9.4 },
   ];
   const recording = recordingOf(trace, steps, history);
-  const search = new Search(createRun(), recording, (_, work) => work());
+  const search = new DiskSearch(createRun(), recording, (_, work) => work());
   const points = await plan(recording, 'kill', createRandom(1), nothing);
   for (const { id, fault, states } of points) {
     expect(await search.try(id, states[0])).toMatchObject({ outcome: fault === 'disk-full' ? 'SKIPPED' : 'PASS' });

@@ -54,7 +54,7 @@ const openings: Record<Remark['kind'], string> = {
 const maxConfirmations = 2;
 const passed: Tried = { holds: true, outcome: 'PASS' };
 
-export class Search {
+export class DiskSearch {
   readonly #findings: Anomaly[] = [];
   readonly #sightings: Sighting[] = [];
   readonly #run: StoreRun;

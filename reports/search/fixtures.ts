@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { episodeNote } from '../../harness/core/measure/episodes.ts';
-import type { Finding, RunResult, Search } from '../../harness/core/model/finding.ts';
+import type { Finding, RunResult, SearchedTrials } from '../../harness/core/model/finding.ts';
 import { type NodeEvent, unknownNode } from '../../harness/core/model/types.ts';
 import { type Anomaly, invalid } from '../../harness/core/model/verdict.ts';
 import { withSample } from '../../harness/core/search/growth.ts';
@@ -96,7 +96,7 @@ export function searchFinding(trials: number, runs: readonly RunResult[] = []): 
   const failed = runs.filter(({ valid }) => valid === 'invalid');
   const undecided = runs.filter(({ valid }) => valid === 'unknown');
   const unreached = { name: attribute, package: 'main', isOwn: true, file: 'main.go', line: 1, isReached: false };
-  const search: Search = {
+  const search: SearchedTrials = {
     ...noTrials,
     trials,
     failed: failed.length,

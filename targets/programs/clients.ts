@@ -72,11 +72,11 @@ const linKv: Protocol = {
   },
 };
 
-type Step = readonly [verb: string, key: Json, value: Json];
+type MicroOperation = readonly [verb: string, key: Json, value: Json];
 
 const stepsIn = ({ txn }: JsonObject): Json | undefined =>
   Array.isArray(txn) && txn.every((step) => Array.isArray(step) && step.length === 3)
-    ? (txn as readonly Step[]).map(([verb, key, value]) => [verb, keyFrom(key), value])
+    ? (txn as readonly MicroOperation[]).map(([verb, key, value]) => [verb, keyFrom(key), value])
     : undefined;
 
 const transactions: Protocol = {

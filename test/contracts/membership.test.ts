@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { LogOptions } from '../../api/index.ts';
-import type { Round, Step } from '../../harness/core/search/round.ts';
+import type { Round, RoundStep } from '../../harness/core/search/round.ts';
 import { itemAt } from '../../harness/core/util/asserted.ts';
 import { contracts, serviceOf } from './minority.fixture.ts';
 import { problemsOf, runsOf } from './simulated.ts';
@@ -10,7 +10,7 @@ const hooks: LogOptions['hooks'] = {
   join: ({ input, post }) => post(`/join/${input}`),
 };
 
-const after = (delayMs: number, role: Step['role'], move: Step['move']): Step => ({
+const after = (delayMs: number, role: RoundStep['role'], move: RoundStep['move']): RoundStep => ({
   stream: 1,
   trigger: { on: 'time' },
   delayMs,

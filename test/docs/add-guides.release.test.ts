@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writ
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type Step, stepsOf } from '../testing/page.ts';
+import { type PageStep, stepsOf } from '../testing/page.ts';
 import { root, sameSeed } from '../testing/program.ts';
 
 const copy = mkdtempSync(join(tmpdir(), 'pitchpole-docs-'));
@@ -22,7 +22,7 @@ const read = (path: string): string => readFileSync(join(copy, path), 'utf8');
 /** Performs the guide's steps and returns the output of its commands. */
 const follow = (guide: string): string => stepsOf(guide).map(perform).join('');
 
-function perform(step: Step): string {
+function perform(step: PageStep): string {
   if (step.kind === 'command') {
     const env = { ...process.env, ...sameSeed, CI: '1', NO_COLOR: '1' };
     const { status, stdout, stderr } = spawnSync('bash', ['-c', step.text], { cwd: copy, encoding: 'utf8', env });

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from './program.ts';
 
-export type Step =
+export type PageStep =
   | { readonly kind: 'create' | 'change' | 'add'; readonly path: string; readonly text: string }
   | { readonly kind: 'command'; readonly text: string };
 
@@ -20,10 +20,10 @@ export function examplesOf(page: string, language = 'ts'): string[] {
   );
 }
 
-export function stepsOf(page: string): Step[] {
+export function stepsOf(page: string): PageStep[] {
   const text = readFileSync(join(root, 'docs/guides', page), 'utf8');
   const blocks = text.matchAll(/(?:(Create|Change|Add to) `([^`]+)`:\n\n)?^ *```(\w*)\n(.*?)^ *```$/gms);
-  return [...blocks].flatMap(([, verb, path, language, body = '']): Step[] => {
+  return [...blocks].flatMap(([, verb, path, language, body = '']): PageStep[] => {
     if (verb !== undefined && path !== undefined)
       return [{ kind: kinds[verb as keyof typeof kinds], path, text: body }];
     const lines = body.replace(/ *\\\n */g, ' ').replace(/(^| +)# .*/gm, '');

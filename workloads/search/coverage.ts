@@ -13,7 +13,7 @@ import { groupsOf } from '../../harness/core/util/groups.ts';
 import type { Abilities } from './abilities.ts';
 import { describeNoFiles } from './moves/crash-sites.ts';
 import { reportsLeaders } from './play/leaders.ts';
-import type { Search } from './play/state.ts';
+import type { PlayState } from './play/state.ts';
 
 type Heading =
   | 'rounds'
@@ -51,7 +51,7 @@ const mainMoves: readonly (readonly [Move['do'], string])[] = [
   ['hang-disk', 'hanging disks'],
 ];
 
-export function coverageOf(search: Search, abilities: Abilities): SearchCoverage {
+export function coverageOf(search: PlayState, abilities: Abilities): SearchCoverage {
   const { tally, sites, generation } = search;
   const history = search.soFar();
   const operations = loadOperations(history);
@@ -106,7 +106,7 @@ export function coverageOf(search: Search, abilities: Abilities): SearchCoverage
 
 type Goal = readonly [missed: string, isReached: boolean];
 
-function goalsOfMoves({ tally, sites, cluster, generation }: Search, abilities: Abilities): Goal[] {
+function goalsOfMoves({ tally, sites, cluster, generation }: PlayState, abilities: Abilities): Goal[] {
   const obstacles: Partial<Record<Move['do'], string | undefined>> = {
     ...(generation.replicas && { leave: cluster.cannot.get('cut'), hold: cluster.cannot.get('hold') }),
     ...(abilities.moves.includes('crash-at-site') && { 'crash-at-site': cluster.cannot.get('crash-point') }),
@@ -130,13 +130,13 @@ function goalsOfPower(faults: readonly Fault[]): Goal[] {
   return cuts.length === 0 ? [] : [['no power cut was possible', cuts.some(({ skipped }) => skipped === undefined)]];
 }
 
-const goalsOfReads = ({ generation, readUntil, tally }: Search): Goal[] => [
+const goalsOfReads = ({ generation, readUntil, tally }: PlayState): Goal[] => [
   ...(generation.replicas?.readers ?? []).map((node): Goal => [`no read reached ${node}`, readUntil.has(node)]),
   // Never listed as reached, so that no other trial makes up for a node that may be stuck.
   ...tally.unanswered.map((node): Goal => [`${node} did not answer the last audit`, false]),
 ];
 
-const goalsOfProgress = ({ cluster, tally }: Search): Goal[] =>
+const goalsOfProgress = ({ cluster, tally }: PlayState): Goal[] =>
   cluster.hasProgress
     ? [
         [
@@ -146,10 +146,10 @@ const goalsOfProgress = ({ cluster, tally }: Search): Goal[] =>
       ]
     : [];
 
-const goalsOfWatches = ({ generation, tally }: Search): Goal[] =>
+const goalsOfWatches = ({ generation, tally }: PlayState): Goal[] =>
   generation.watchedNodes === undefined ? [] : [['no watch received an event', tally.of('watches', 'with events') > 0]];
 
-function goalsOfRedeployment({ cluster: { redeployment }, tally }: Search, { moves }: Abilities): Goal[] {
+function goalsOfRedeployment({ cluster: { redeployment }, tally }: PlayState, { moves }: Abilities): Goal[] {
   if (redeployment === undefined) return [];
   const { changes, toleratesRollback, apply } = redeployment;
   function why(move: Move['do'], need: string): string {
@@ -168,7 +168,7 @@ function goalsOfRedeployment({ cluster: { redeployment }, tally }: Search, { mov
   return goals.filter((goal) => goal !== false);
 }
 
-function hooksToCall({ generation, clientNodes }: Search, { hooks, moves }: Abilities): string[] {
+function hooksToCall({ generation, clientNodes }: PlayState, { hooks, moves }: Abilities): string[] {
   const atSites = clientNodes.flatMap((node) => Object.keys(generation.crashes.hooksAt?.(node) ?? {}));
   const names = [...hooks, ...atSites, ...(moves.includes('change-members') ? ['leave', 'join'] : [])];
   return names.map((name) => generation.actionOfHook?.(name) ?? name);

@@ -28,7 +28,7 @@ import { startLoad } from './play/load.ts';
 import { LogLines } from './play/log-lines.ts';
 import { probeReaders } from './play/reading.ts';
 import { playRound } from './play/round.ts';
-import type { Search } from './play/state.ts';
+import type { PlayState } from './play/state.ts';
 import { Watchers } from './play/watches.ts';
 import { type RoundSchedule, scheduleRounds } from './schedule.ts';
 import { refuseWrittenSteps } from './written-steps.ts';
@@ -41,7 +41,7 @@ export async function runSearch(controls: SearchControls, described: Generation)
   const generation = withMaintenance(controls, described);
   const { cluster, note, soFar } = controls;
   const { replicas } = generation;
-  const search: Search = {
+  const search: PlayState = {
     ...controls,
     generation,
     leaders: followLeaders(controls),
@@ -77,7 +77,7 @@ export async function runSearch(controls: SearchControls, described: Generation)
   }
 }
 
-async function watchLogs({ cluster: { activities }, lines, leaders }: Search): Promise<(() => void) | undefined> {
+async function watchLogs({ cluster: { activities }, lines, leaders }: PlayState): Promise<(() => void) | undefined> {
   if (!activities?.kinds.includes('line')) return undefined;
   return activities.watch('line', (activity) => {
     if (activity.kind === 'line') lines.add(activity.node, activity.text);
@@ -89,14 +89,14 @@ async function watchLogs({ cluster: { activities }, lines, leaders }: Search): P
  * Runs one second of fast load without faults. A cluster that continues a run after a known failure skips the opening
  * burst, so this shows whether the known failure occurs even without a fault.
  */
-async function warmUp(search: Search): Promise<void> {
+async function warmUp(search: PlayState): Promise<void> {
   const load = startLoad(search, { stream: 0, rate: burst.speedUp * search.generation.rate });
   await search.sleep(seconds(1));
   await load.finish();
 }
 
 /** Plays the scheduled rounds, and checks the history after each. Resolves to whether it stopped at a violation. */
-async function playRounds(search: Search, schedule: RoundSchedule): Promise<boolean> {
+async function playRounds(search: PlayState, schedule: RoundSchedule): Promise<boolean> {
   const hasViolation = createEarlyCheck(search);
   const isRepeated = search.soFar().header.changed?.episode !== undefined;
   /** When all links should work again. After overlapping outages, reconnecting may take as long as the round did. */
@@ -127,7 +127,7 @@ const mayOverlap = ({ steps, ending }: Round): boolean =>
  * Returns the run's summary, notes what is untested, and gives up if the run has shown too little. A trial only returns
  * its summary, because the trials of a search are evaluated together.
  */
-function conclude(search: Search, coverage: SearchCoverage, isViolated: boolean): string {
+function conclude(search: PlayState, coverage: SearchCoverage, isViolated: boolean): string {
   const { soFar, note, giveUp, generation, endedBecause } = search;
   const history = soFar();
   const { isTrial, episode: repeated } = history.header.changed ?? {};

@@ -1,5 +1,5 @@
 /** The steps of a steps file. One that the service cannot take is refused, and the others are counted one by one. */
-import type { Move, Round, Step } from '../../harness/core/search/round.ts';
+import type { Move, Round, RoundStep } from '../../harness/core/search/round.ts';
 import { Refusal } from '../../harness/core/util/errors.ts';
 import type { Abilities } from './abilities.ts';
 
@@ -29,7 +29,7 @@ export function refuseWrittenSteps(rounds: readonly Round[], abilities: Abilitie
 
 type Reason = readonly [problem: string, hint: string];
 
-function whyImpossible({ role, move }: Step, abilities: Abilities): Reason | undefined {
+function whyImpossible({ role, move }: RoundStep, abilities: Abilities): Reason | undefined {
   const { moves, hasBackends } = abilities;
   if (role === 'backend' && !hasBackends) return ['the service has no backend', 'Choose another role.'];
   if (role === 'backend' && move.do === 'leave') return undefined;

@@ -9,7 +9,7 @@ import { buildProblem, type Problem, type ProblemOptions } from './search/proble
 import { reconstructOrder } from './search/reconstruct.ts';
 import { calledBy, relaxedSearch } from './search/relaxed.ts';
 import { findSaturation } from './search/saturation.ts';
-import { breadthFirst, depthFirst, type Search } from './search/search.ts';
+import { breadthFirst, depthFirst, type StateSearch } from './search/search.ts';
 import { furthest } from './search/space.ts';
 import { sweep } from './search/sweep.ts';
 import type { CheckOptions, Counterexample, Linearization, Model, Operation, Result } from './types.ts';
@@ -105,7 +105,7 @@ function* searchInTurns<S, I, O>(part: Partition<S, I, O>, meter: Meter, options
   const outcomeOfSearch = (): Outcome<S> =>
     search.found >= 0 ? reconstructOrder(search) : () => explain(part, search, options.explain);
   const stuckAt = (level: number) => () => explainDecision(part, calledBy(problem, level), options.explain);
-  const switchTo = (replacement: Search<S, I, O>): void => {
+  const switchTo = (replacement: StateSearch<S, I, O>): void => {
     meter.release(search);
     search = replacement;
   };
@@ -143,7 +143,7 @@ function* searchInTurns<S, I, O>(part: Partition<S, I, O>, meter: Meter, options
 }
 
 /** Continues depth-first as long as each slice of configurations reaches a later level than the previous one. */
-function dive<S, I, O>(search: Search<S, I, O>, meter: Meter): boolean | undefined {
+function dive<S, I, O>(search: StateSearch<S, I, O>, meter: Meter): boolean | undefined {
   const { space } = search;
   const slice = search.problem.operations.length;
   for (let before = -1; ; ) {
@@ -169,7 +169,7 @@ function invalid<S>(build: () => Counterexample<S>, configurations: number): Res
 }
 
 /** Runs a search to its end, because the explanation needs the configurations that it visits. */
-function exhaustiveSearch<S, I, O>(problem: Problem<S, I, O>): Search<S, I, O> {
+function exhaustiveSearch<S, I, O>(problem: Problem<S, I, O>): StateSearch<S, I, O> {
   const search = depthFirst(problem);
   search.run(Number.POSITIVE_INFINITY);
   return search;

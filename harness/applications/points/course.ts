@@ -5,7 +5,7 @@ import { mapStrings } from '../../core/secrets/records.ts';
 import type { PointInfo, PointSelection } from '../../core/test/points.ts';
 import type { Executor } from './execute/executor.ts';
 import { noSuchPoint } from './plan/selection.ts';
-import type { PointTest, Round, Stages, Supervisor } from './run.ts';
+import type { PointTest, PointRound, Stages, Supervisor } from './run.ts';
 
 export interface Entrant {
   readonly test: PointTest;
@@ -42,7 +42,7 @@ export class Course {
   readonly #stack: Stack;
   readonly #ids: readonly string[];
   readonly #inconclusive = new Set<string>();
-  #rounds: readonly Round<PointInfo>[] = [];
+  #rounds: readonly PointRound<PointInfo>[] = [];
   /** How many rounds have been planned. The queue has what is left of the last one. */
   #planned = 0;
   #queue: PointInfo[] = [];
@@ -98,7 +98,7 @@ export class Course {
     this.reasons = [...this.#inconclusive, ...more];
   }
 
-  #nextRound(): Round<PointInfo> | undefined {
+  #nextRound(): PointRound<PointInfo> | undefined {
     const hasAllNamed = this.#planned > 0 && this.#ids.length > 0 && this.#missing() === undefined;
     const isRestEmpty = this.#rounds.slice(this.#planned).every((round) => round.isEmpty?.());
     return hasAllNamed || isRestEmpty ? undefined : this.#rounds[this.#planned];
@@ -106,7 +106,7 @@ export class Course {
 
   #missing = (): string | undefined => this.#ids.find((id) => this.stages.named(id, this.known).length === 0);
 
-  async #plan(round: Round<PointInfo>): Promise<undefined> {
+  async #plan(round: PointRound<PointInfo>): Promise<undefined> {
     const { all, ordered, later = [] } = await round.plan();
     this.#stack.throwIfInterrupted();
     if (this.#hasRunOut) throw new NeedsOwnStack();

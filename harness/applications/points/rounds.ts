@@ -7,7 +7,7 @@ import { type OwnCall, statementOf, tableOf } from './calls/traffic.ts';
 import { isRowCount } from './check/rules.ts';
 import { type FlowPoint, injectionOf, type Profile } from './model.ts';
 import { byGroup } from './plan/order.ts';
-import type { Round } from './run.ts';
+import type { PointRound } from './run.ts';
 import { type Points, phases, type Subject, type Task } from './subject.ts';
 
 /** @param plan runs a task */
@@ -15,14 +15,14 @@ export function roundsOf(
   subject: Subject,
   tasks: readonly Task[],
   plan: (task: Task) => Points,
-): readonly Round<FlowPoint>[] {
+): readonly PointRound<FlowPoint>[] {
   const inOrder = (points: readonly FlowPoint[]): readonly FlowPoint[] =>
     byGroup(
       points.filter(({ unless }) => unless === undefined),
       (point) => isUnlikely(point, subject),
     );
 
-  return groupsOf(tasks, ({ phase }) => phase).flatMap((same): Round<FlowPoint>[] => {
+  return groupsOf(tasks, ({ phase }) => phase).flatMap((same): PointRound<FlowPoint>[] => {
     const { first, others } = phases[same[0].phase];
     const waiting: FlowPoint[] = [];
     const firsts = same.map((task) => ({

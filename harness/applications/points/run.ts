@@ -49,7 +49,7 @@ export interface Planned<Point> {
   readonly later?: readonly Point[];
 }
 
-export interface Round<Point> {
+export interface PointRound<Point> {
   /** Among the tests on one stack, the lowest goes next. `Stages.plan` has 0. */
   readonly priority: number;
   /** Whether it has no points, unless an earlier round adds some. */
@@ -62,7 +62,7 @@ export interface Stages<Point extends PointInfo> {
   learn(): Promise<boolean>;
   plan(): Promise<Planned<Point>>;
   /** Each plans more points, once the earlier ones are tried. Their planning sends requests, which would delay the first finding. */
-  rounds?(): readonly Round<Point>[];
+  rounds?(): readonly PointRound<Point>[];
   /** The points that an ID stands for. */
   named(id: string, all: readonly Point[]): readonly Point[];
   /** `more` are points that have turned out to be needed. */

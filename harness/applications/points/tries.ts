@@ -21,7 +21,7 @@ import { type Account, accountOfFlows, type Result } from './report/account.ts';
 import { covering } from './report/finding.ts';
 import { LeftOut, Stale } from './rewind/proof.ts';
 import { roundsOf } from './rounds.ts';
-import { type Round, type Run, type Stages, skipped, type Tried } from './run.ts';
+import { type PointRound, type Run, type Stages, skipped, type Tried } from './run.ts';
 import { Sightings } from './sightings.ts';
 import { priorityOfHidden, type Subject, type Task } from './subject.ts';
 import { isUsual, notInjected, tryFirst, type Watcher } from './try.ts';
@@ -55,14 +55,14 @@ export class Tries {
     if (budget !== undefined && most === undefined && !this.#isNamed) this.#hidden = [];
   }
 
-  roundsFor(tasks: readonly Task[]): readonly Round<FlowPoint>[] {
+  roundsFor(tasks: readonly Task[]): readonly PointRound<FlowPoint>[] {
     const rounds = roundsOf(this.subject, tasks, async (task) => {
       const points = await this.#whileRewindable(task.plan, () => []);
       this.#planned.push(...points);
       this.noteDoubts();
       return points;
     });
-    const ofHidden: Round<FlowPoint> = {
+    const ofHidden: PointRound<FlowPoint> = {
       priority: priorityOfHidden,
       plan: async () => {
         const ordered = this.#hidden ?? [];

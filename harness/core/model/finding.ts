@@ -136,7 +136,7 @@ export interface ShrunkRun<Run = RunResult> {
 }
 
 /** The trials of `--search`, or of `replay --seeds`. */
-export interface Search<Run = RunResult> extends SearchTotals {
+export interface SearchedTrials<Run = RunResult> extends SearchTotals {
   /** In the order in which they were found, with known ones last. */
   readonly failures: readonly DistinctFailure<Run>[];
   /** The first trials without a verdict. */
@@ -290,7 +290,7 @@ export interface TestResult
   /** For a test of points: the points, and one run for each start of the service. */
   readonly sweep?: Sweep & { readonly runs: readonly RunResult[] };
   /** Set if the runs were trials. `failedSeeds` then has only the first seed of each failure. */
-  readonly search?: Search;
+  readonly search?: SearchedTrials;
   readonly buggy?: {
     readonly tried: number;
     /** The first run that failed, or else the last one. */

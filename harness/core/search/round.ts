@@ -11,7 +11,7 @@ export type Round = {
   readonly rate: number;
   /** The mean time between two calls of hooks in the background. Absent if there are none. */
   readonly hooksEveryMs?: number;
-  readonly steps: readonly Step[];
+  readonly steps: readonly RoundStep[];
   readonly ending: Ending;
 };
 
@@ -25,7 +25,7 @@ export type Round = {
 export type Ending = 'read' | 'each-leads' | 'each-leaves';
 
 /** When the trigger fires, the move is made on the nodes that have the role. */
-export type Step = {
+export type RoundStep = {
   /** Seeds the step's random stream, which therefore draws the same values if earlier steps are dropped. */
   readonly stream: number;
   readonly trigger: Trigger;

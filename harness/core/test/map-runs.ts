@@ -1,5 +1,5 @@
 /** Visits the runs of a finding. */
-import type { Finding, RunResult, Search, TestResult } from '../model/finding.ts';
+import type { Finding, RunResult, SearchedTrials, TestResult } from '../model/finding.ts';
 
 /** Replaces each run of a finding that can have a stored history. */
 export function mapRuns(finding: Finding, map: (run: RunResult) => RunResult): Finding {
@@ -23,7 +23,7 @@ export function mapRuns(finding: Finding, map: (run: RunResult) => RunResult): F
   return { ...finding, tests };
 }
 
-export const mapSearch = <From, To>({ undecided, ...search }: Search<From>, map: (run: From) => To): Search<To> => ({
+export const mapSearch = <From, To>({ undecided, ...search }: SearchedTrials<From>, map: (run: From) => To): SearchedTrials<To> => ({
   ...search,
   failures: search.failures.map(({ run, shrunk, others, ...failure }) => ({
     ...failure,

@@ -80,7 +80,7 @@ export function createMemory(): Memory {
 
 const requestKey = ({ action, key, input }: Invocation): string => textOf([action, key, input]);
 
-type Step = readonly [verb: Json, key: Json, value: Json];
+type MicroOperation = readonly [verb: Json, key: Json, value: Json];
 
-const isTransaction = ({ action }: Invocation, output: Json): output is readonly Step[] =>
+const isTransaction = ({ action }: Invocation, output: Json): output is readonly MicroOperation[] =>
   action === 'txn' && Array.isArray(output) && output.every((step) => Array.isArray(step) && step.length === 3);

@@ -1,6 +1,6 @@
 /** The ways to make a list of rounds smaller or plainer. */
 
-import type { Move, Round, Step } from '../../core/search/round.ts';
+import type { Move, Round, RoundStep } from '../../core/search/round.ts';
 import { defined } from '../../core/util/defined.ts';
 
 export interface Edit {
@@ -11,19 +11,19 @@ export interface Edit {
   /** A first guess at the probability that the failure needs what it takes away. */
   readonly risk: number;
   /** The round or the step that it changes. */
-  readonly of: Round | Step;
+  readonly of: Round | RoundStep;
   readonly change: 'drop' | Change;
 }
 
 /** A field that is undefined is removed. */
-type Change = Partial<Step> | Partial<Pick<Round, 'rate' | 'ending'>> | { readonly hooksEveryMs: undefined };
+type Change = Partial<RoundStep> | Partial<Pick<Round, 'rate' | 'ending'>> | { readonly hooksEveryMs: undefined };
 
 export const countSteps = (rounds: readonly Round[]): number =>
   rounds.reduce((sum, { steps }) => sum + steps.length, 0);
 
 /** If two edits change the same field, the first counts. */
 export function applyEdits(rounds: readonly Round[], edits: readonly Edit[]): Round[] {
-  function edited<Part extends Round | Step>(part: Part): Part[] {
+  function edited<Part extends Round | RoundStep>(part: Part): Part[] {
     const changes = edits.filter(({ of }) => of === part).map(({ change }) => change);
     return changes.includes('drop') ? [] : [defined(Object.assign({}, part, ...changes.reverse())) as Part];
   }

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import type { Round, Step } from '../../core/search/round.ts';
+import type { Round, RoundStep } from '../../core/search/round.ts';
 import { createRandom } from '../../core/util/random.ts';
 import { type Failing, type RoundShrinking, shrinkRounds } from './rounds.ts';
 
-const stepOf = (stream: number): Step => ({
+const stepOf = (stream: number): RoundStep => ({
   stream,
   trigger: { on: 'line' },
   delayMs: 5,

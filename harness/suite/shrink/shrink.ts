@@ -28,8 +28,8 @@ import {
   removeOperations,
   removeStalls,
   resetSettings,
-  type Search,
-  type Step,
+  type ShrinkState,
+  type Reduction,
   shortenFaults,
   shortenLoad,
 } from './steps.ts';
@@ -153,9 +153,9 @@ async function search(config: ShrinkConfig, needsFlaw: boolean): Promise<Shrunk 
   };
   const current = (): SeededScript => smallest().seeded;
   const currentRun = (): FullRunResult => smallest().run;
-  const state: Search = { setup: config, anomaly, current, currentRun, extraSeeds: () => extraSeeds, fails };
+  const state: ShrinkState = { setup: config, anomaly, current, currentRun, extraSeeds: () => extraSeeds, fails };
   /** Repeats the steps until none makes progress: first on one seed per candidate, then on several. */
-  const descend = async (steps: readonly Step[]): Promise<void> => {
+  const descend = async (steps: readonly Reduction[]): Promise<void> => {
     for (extraSeeds of [0, secondPassSeeds]) {
       for (let size = Number.POSITIVE_INFINITY; sizeOf(current()) < size && !isOutOfBudget(); ) {
         size = sizeOf(current());

@@ -4,7 +4,7 @@ import type { FullRunResult } from '../../run/run.ts';
 import { minimize } from './minimize.ts';
 import { drawnSettings, failedAt, type ScriptSetup, type SeededScript } from './seeded-script.ts';
 
-export interface Search {
+export interface ShrinkState {
   readonly setup: ScriptSetup;
   readonly anomaly: string;
   /** The smallest failing candidate so far. */
@@ -17,13 +17,13 @@ export interface Search {
   fails(candidate: SeededScript, extraSeeds?: number): Promise<boolean>;
 }
 
-export type Step = (search: Search) => Promise<unknown>;
+export type Reduction = (search: ShrinkState) => Promise<unknown>;
 
-export const removeStalls: Step = async ({ current, fails }) =>
+export const removeStalls: Reduction = async ({ current, fails }) =>
   current().stalls === true && fails({ ...current(), stalls: false });
 
 /** Resets the settings that the seed drew, except those that the failure needs. */
-export const resetSettings: Step = async ({ setup, current, fails }) => {
+export const resetSettings: Reduction = async ({ setup, current, fails }) => {
   const { settings = setup.settings } = current();
   const drawn = drawnSettings(setup, settings);
   const reset = (kept: typeof drawn): VariantSettings =>
@@ -32,10 +32,10 @@ export const resetSettings: Step = async ({ setup, current, fails }) => {
     await minimize(drawn, (kept) => fails({ ...current(), settings: { ...settings, ...reset(kept) } }));
 };
 
-export const removeFaults: Step = ({ current, fails }) =>
+export const removeFaults: Reduction = ({ current, fails }) =>
   minimize(current().schedule, (schedule) => fails({ ...current(), schedule }));
 
-export const removeOperations: Step = ({ setup, current, fails }) => {
+export const removeOperations: Reduction = ({ setup, current, fails }) => {
   const { operations } = current().script;
   const opening = operations.slice(0, openingOf(setup));
   return minimize(operations.slice(opening.length), (rest) => fails(withOperations(current(), [...opening, ...rest])));
@@ -46,7 +46,7 @@ export const openingOf = ({ scenario, registries }: ScriptSetup): number =>
   registries.workloads[scenario.workload]?.opening ?? 0;
 
 /** The operations that prove the anomaly, or those on their keys, are often enough. That removes hundreds of others at once. */
-export const keepEvidence: Step = async ({ setup, anomaly, current, currentRun, fails }) => {
+export const keepEvidence: Reduction = async ({ setup, anomaly, current, currentRun, fails }) => {
   const evidence = evidenceOf(currentRun(), anomaly);
   if (evidence.length === 0) return;
   const keys = new Set(evidence.map(({ key }) => key));
@@ -62,7 +62,7 @@ export const keepEvidence: Step = async ({ setup, anomaly, current, currentRun, 
 const longScript = 300;
 
 /** Drops the earlier operations and faults of a long script. It ends at its anomaly, whose cause is mostly recent. */
-export const keepEnd: Step = async ({ setup, current, fails }) => {
+export const keepEnd: Reduction = async ({ setup, current, fails }) => {
   const { script, schedule } = current();
   if (script.operations.length < longScript) return;
   const opening = script.operations.slice(0, openingOf(setup));
@@ -75,7 +75,7 @@ export const keepEnd: Step = async ({ setup, current, fails }) => {
 };
 
 /** Ends the load earlier: first at the anomaly, then by bisection. Later faults and operations are dropped. */
-export const shortenLoad: Step = async ({ anomaly, current, currentRun, extraSeeds, fails }) => {
+export const shortenLoad: Reduction = async ({ anomaly, current, currentRun, extraSeeds, fails }) => {
   const duration = (): Nanos => current().script.duration;
   let end: Nanos = 0;
   while (end < duration()) {
@@ -93,7 +93,7 @@ export const shortenLoad: Step = async ({ anomaly, current, currentRun, extraSee
 /** Without a minimum, a run that fails at any length would be halved forever. */
 const minStep: Nanos = 1_000_000;
 
-export const removeNodes: Step = async ({ setup, current, fails }) => {
+export const removeNodes: Reduction = async ({ setup, current, fails }) => {
   for (let nodes = 1; nodes < current().nodes; nodes++) {
     const names = Object.keys(setup.target.roles(nodes));
     const operations = current().script.operations.map((operation) => {
@@ -104,7 +104,7 @@ export const removeNodes: Step = async ({ setup, current, fails }) => {
   }
 };
 
-export const shortenFaults: Step = async ({ current, fails }) => {
+export const shortenFaults: Reduction = async ({ current, fails }) => {
   for (let index = 0; index < current().schedule.length; index++) {
     for (const share of [0.25, 0.5]) {
       const fault = current().schedule[index] as ScheduledFault;

@@ -1,7 +1,7 @@
 /** Adds up searches, and derives their outcome. */
 
 import { counted, formatCount } from '../../core/measure/format.ts';
-import type { DistinctFailure, KnownViolation, RunResult, Search } from '../../core/model/finding.ts';
+import type { DistinctFailure, KnownViolation, RunResult, SearchedTrials } from '../../core/model/finding.ts';
 import { keyOfFailure } from '../../core/search/failures.ts';
 import { addProgramCode } from '../../core/search/reached-code.ts';
 import { addTrials, concernsOfSearch, describeSearch, noTrials } from '../../core/search/trials.ts';
@@ -52,9 +52,9 @@ export function distinctAmong(failures: readonly DistinctFailure[], known: Known
 
 /** Adds up the searches of shards. Undefined if there are none. */
 export function mergeSearches(
-  searches: readonly Search[],
+  searches: readonly SearchedTrials[],
   known: readonly KnownViolation[] | undefined,
-): Search | undefined {
+): SearchedTrials | undefined {
   const [first] = searches;
   if (first === undefined) return undefined;
   const failures = searches.flatMap((search) => search.failures);
@@ -73,7 +73,7 @@ export function mergeSearches(
 
 export function concludeSearch(
   test: Test,
-  search: Search,
+  search: SearchedTrials,
   shown: RunResult | undefined,
   { error, interrupted, missing }: Circumstances,
 ): Conclusion {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { seconds } from '../../core/model/define.ts';
-import type { RunResult, Search, Shard } from '../../core/model/finding.ts';
+import type { RunResult, SearchedTrials, Shard } from '../../core/model/finding.ts';
 import { invalid } from '../../core/model/verdict.ts';
 import { noTrials, type TrialTotals } from '../../core/search/trials.ts';
 import { defined } from '../../core/util/defined.ts';
@@ -69,11 +69,11 @@ async function searchOf(drafts: readonly Draft[], keepGoing = false, shard?: Sha
     discard: ({ seed }) => stored.delete(seed),
   };
   const runs = await searchByTrials(runner, job, { kind: 'timed', time: seconds(3600), keepGoing }, shard);
-  const search = runs.search as Search;
+  const search = runs.search as SearchedTrials;
   return { search, stored: [...stored], ...concludeSearch(job.test, search, runs.shown, runs) };
 }
 
-const listOf = (search: Search | undefined) =>
+const listOf = (search: SearchedTrials | undefined) =>
   search?.failures.map(({ anomaly, trials, run }) => [anomaly, trials, run.seed]);
 const stale = { anomalies: ['stale-read'] };
 const failing = [{}, { anomalies: ['split-brain'] }, stale, { anomalies: ['stale-read', 'lost-write'] }, stale];
@@ -153,7 +153,7 @@ test.each<[string, RegExp, Draft[]]>([
 test('a trial without a verdict is stored, and a shard that passes does not outvote it', async () => {
   const [doubtful, passing] = [await searchOf([{}, undecided, {}]), await searchOf([{}, {}, {}])];
   expect([doubtful.stored, passing.outcome]).toEqual([[11], 'PASS']);
-  const merged = mergeSearches([passing.search, doubtful.search], []) as Search;
+  const merged = mergeSearches([passing.search, doubtful.search], []) as SearchedTrials;
   expect(concludeSearch(job.test, merged, undefined, { interrupted: false }).outcome).toBe('INCONCLUSIVE');
   expect(merged.undecided?.map(({ seed }) => seed)).toEqual([11]);
 });

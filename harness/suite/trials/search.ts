@@ -5,7 +5,7 @@ import { defaultLeastSuccess } from '../../core/measure/serving.ts';
 import {
   type DistinctFailure,
   type RunResult,
-  type Search,
+  type SearchedTrials,
   type Shard,
   type ShrunkRun,
   whyInconclusive,
@@ -186,7 +186,7 @@ export async function searchByTrials(
 function needsOf(
   plan: SearchPlan,
   { scenario: { steps, leastSuccess = defaultLeastSuccess } }: SimOptions['test'],
-): Pick<Search, 'needs' | 'storedNemeses'> {
+): Pick<SearchedTrials, 'needs' | 'storedNemeses'> {
   if (plan.kind === 'stored')
     return { needs: { successes: 1, fault: plan.nemeses.length > 0 }, storedNemeses: plan.nemeses };
   // A run without rounds decides by itself whether it has seen enough.

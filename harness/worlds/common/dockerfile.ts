@@ -126,14 +126,14 @@ function applyToStage(file: Dockerfile, scope: Scope, instruction: Instruction):
 }
 
 /** An instruction in its stage. */
-interface Step extends Scope, Instruction {
+interface StageInstruction extends Scope, Instruction {
   readonly file: Dockerfile;
   readonly context: WordContext;
   /** The value of `--from`. */
   readonly from: string | undefined;
 }
 
-const handlers: Readonly<Record<string, (step: Step) => void>> = {
+const handlers: Readonly<Record<string, (step: StageInstruction) => void>> = {
   ADD: copy,
   ARG: ({ file, args, operands, context }) => declareArgs(file, args, wordsOf(operands, context)),
   CMD({ stage, operands }) {
@@ -165,13 +165,13 @@ const commandOf = (text: string, { shell = ['sh', '-c'] }: BuildStage): string[]
   jsonListOf(text) ?? [...shell, text];
 
 /** `WORKDIR api` after `WORKDIR /app` creates and enters `/app/api`. */
-function changeFolder({ stage, operands, context }: Step): void {
+function changeFolder({ stage, operands, context }: StageInstruction): void {
   stage.workingFolder = posix.resolve(stage.workingFolder, expand(operands, context));
   stage.folders.push(stage.workingFolder);
 }
 
 /** `ENV A=1 B=2`, or the older `ENV A 1`. */
-function setEnvironment({ stage, operands, context }: Step): void {
+function setEnvironment({ stage, operands, context }: StageInstruction): void {
   const isOlder = /^[^\s=]+\s/.test(operands);
   const assignments = isOlder ? [expand(operands.replace(/\s+/, '='), context)] : wordsOf(operands, context);
   for (const [name, value = ''] of assignments.map(assignmentOf)) stage.environment[name] = value;
@@ -186,7 +186,7 @@ const archive = /\.(tar(\.\w+)?|tgz|tbz2?|txz)$/;
 const remoteSource = /^(\w+:\/\/|git@)/;
 
 /** `COPY a.js b.js lib/` takes files from the build context, and `COPY --from=build /out .` from an earlier stage. */
-function copy({ file, stage, keyword, flags, operands, context, from }: Step): void {
+function copy({ file, stage, keyword, flags, operands, context, from }: StageInstruction): void {
   for (const [flag] of wordsOf(flags, context).map(assignmentOf))
     if (!knownCopyFlag.test(flag)) context.refuse(`${keyword} ${flag}`);
   const origin = from === undefined ? file.build.context : findScope(file, from)?.stage;
@@ -217,7 +217,7 @@ const installCommands = [
 const onlyInstalls = (command: string): boolean => installCommands.some((pattern) => pattern.test(command.trim()));
 
 /** `RUN npm ci && mkdir logs` adds packages and a folder. `RUN npm run build` may add anything. */
-function run({ stage, operands, context }: Step): void {
+function run({ stage, operands, context }: StageInstruction): void {
   if (operands.split(/&&|;/).every(onlyInstalls)) stage.creates ??= 'packages';
   else stage.creates = 'anything';
   // The script is not run, so it may have any form that a shell knows.

@@ -5,7 +5,7 @@ import type { Nanos, NodeId, VariantSettings } from '#harness/core/model/types';
 import { field } from './fields.ts';
 import { within } from './scenario.ts';
 
-export interface Step<Message, State> extends Omit<NodeStep, 'sent' | 'state'> {
+export interface ProtocolStep<Message, State> extends Omit<NodeStep, 'sent' | 'state'> {
   /** The state after the previous step of this process. In its first step, this is the same object as `state`. */
   readonly before: State;
   readonly state: State;
@@ -67,7 +67,7 @@ export function stepOf<Message, State>(
   { node, from, to, cause, sent, answers, disk, timers }: NodeStep,
   state: State,
   before: State = state,
-): Step<Message, State> {
+): ProtocolStep<Message, State> {
   return {
     node,
     from,
@@ -78,7 +78,7 @@ export function stepOf<Message, State>(
     timers,
     state,
     before,
-    sent: sent as Step<Message, State>['sent'],
+    sent: sent as ProtocolStep<Message, State>['sent'],
     received: cause.kind === 'message' ? (cause.body as Message) : undefined,
     peer: cause.kind === 'message' ? cause.from : node,
     timer: cause.kind === 'timer' ? cause.name : undefined,
@@ -87,7 +87,7 @@ export function stepOf<Message, State>(
 
 /** Applies `rules` to each step of one process. The node's `inspect` must return a new object on every call. */
 export function eachStep<Message, State>(
-  ...rules: readonly ((step: Step<Message, State>) => void)[]
+  ...rules: readonly ((step: ProtocolStep<Message, State>) => void)[]
 ): (step: NodeStep) => void {
   let before: State | undefined;
   return (untyped) => {
@@ -101,7 +101,7 @@ type Named<Name> = { readonly type: Name } | { readonly kind: Name };
 
 /** Returns the messages of the given `type` or `kind` that a step sent. */
 export const allSent = <Message extends Named<string>, const Name extends string>(
-  { sent }: Step<Message, unknown>,
+  { sent }: ProtocolStep<Message, unknown>,
   name: Name,
 ) =>
   sent.filter(({ body }) => ('type' in body ? body.type : body.kind) === name) as {

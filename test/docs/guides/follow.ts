@@ -6,7 +6,7 @@ import { constants } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { testEnvironment } from '#harness/worlds/compose/resolve/testing/fixtures';
-import { type Step, stepsOf } from '../../testing/page.ts';
+import { type PageStep, stepsOf } from '../../testing/page.ts';
 import { sameSeed } from '../../testing/program.ts';
 import { type Check, checks } from './checks.ts';
 import { type Prepare, replaceIn, useProject } from './project.ts';
@@ -16,7 +16,7 @@ export function follow(page: string, prepare: Prepare, images?: readonly string[
   const project = useProject(prepare, images);
   const remaining = [...(checks[page] ?? [])];
   const outputs: string[] = [];
-  const edits: Exclude<Step, { kind: 'command' }>[] = [];
+  const edits: Exclude<PageStep, { kind: 'command' }>[] = [];
   for (const step of stepsOf(page)) {
     if (step.kind !== 'command') {
       edits.push(step);
@@ -35,7 +35,7 @@ export function follow(page: string, prepare: Prepare, images?: readonly string[
   return outputs;
 }
 
-function edit(folder: string, kind: Step['kind'], path: string, text: string): void {
+function edit(folder: string, kind: PageStep['kind'], path: string, text: string): void {
   const [, from = '', to = ''] = /^-(.*)\n\+(.*)$/m.exec(text) ?? [];
   if (kind === 'create') writeFileSync(join(folder, path), text);
   else if (text.startsWith('---')) execFileSync('patch', ['-p1'], { cwd: folder, input: text });

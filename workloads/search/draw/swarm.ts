@@ -5,13 +5,13 @@
  */
 
 import type { SiteCall } from '#harness/core/faults/crash-sites';
-import type { Move, Role, Step, Trigger } from '#harness/core/search/round';
+import type { Move, Role, RoundStep, Trigger } from '#harness/core/search/round';
 import type { Random } from '#harness/core/util/random';
 import type { Abilities } from '../abilities.ts';
 import { fewOf, pickOrLeastTried, someOf, timeUpTo, type Weights } from '../draws.ts';
 
 /** A step that has not been given its random stream yet. */
-export type Draft = Omit<Step, 'stream'>;
+export type Draft = Omit<RoundStep, 'stream'>;
 
 /** The swarm configuration of one round: functions that draw from its subset of features. */
 export interface Swarm {
@@ -101,7 +101,7 @@ export function drawSwarm(abilities: Abilities, random: Random): Swarm {
     nemesis: () => random.pick(nemeses),
     anySteps() {
       const trigger = drawTrigger(random, random.pick(triggers));
-      const withFollowUps = (action: Pick<Step, 'role' | 'move'>): Draft[] => [
+      const withFollowUps = (action: Pick<RoundStep, 'role' | 'move'>): Draft[] => [
         { trigger, delayMs: drawDelay(swarm, trigger), ...action },
         ...swarm.followUps(),
       ];
@@ -147,7 +147,7 @@ function drawDelay({ random, upTo }: Swarm, trigger: Trigger): number {
   return random.chance(shares.atOnce) ? 0 : upTo(0.25);
 }
 
-function drawMove(swarm: Swarm, name: keyof typeof moveWeights): Pick<Step, 'role' | 'move'> {
+function drawMove(swarm: Swarm, name: keyof typeof moveWeights): Pick<RoundStep, 'role' | 'move'> {
   const { abilities, random } = swarm;
   const anyRole = random.pick<Role>(['leader', 'follower', 'cause']);
   switch (name) {

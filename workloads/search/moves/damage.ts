@@ -9,7 +9,7 @@ import type { Random } from '#harness/core/util/random';
 import { catchUpTimeout, type Replicas } from '../generation.ts';
 import { makeLead } from '../play/handover.ts';
 import { readAt, servesReads } from '../play/reading.ts';
-import { type MoveContext, type MoveOf, majorityOf, type RoundState, type Search, without } from '../play/state.ts';
+import { type MoveContext, type MoveOf, majorityOf, type RoundState, type PlayState, without } from '../play/state.ts';
 import { describeLeaving, nameOf } from '../play/words.ts';
 import { hasExited } from '../play/writes/duty.ts';
 import { tryWrite } from '../play/writes/try-write.ts';
@@ -105,7 +105,7 @@ async function readAllAsLeader(round: RoundState, replicas: Replicas, node: Node
 }
 
 /** Reads all data at the node, because damage also changes old data. Resolves to whether it answered every read. */
-async function readAll(search: Search, replicas: Replicas, node: NodeId): Promise<boolean> {
+async function readAll(search: PlayState, replicas: Replicas, node: NodeId): Promise<boolean> {
   const serves = await servesReads(search, replicas, node, catchUpTimeout(search.generation.reactsWithin));
   if (!serves) return false;
   const read = await readAt(search, replicas, [node], 0);

@@ -14,7 +14,7 @@ import {
   type RoundState,
   removedNodes,
   replicaNodes,
-  type Search,
+  type PlayState,
   without,
 } from '../play/state.ts';
 import { nameOf } from '../play/words.ts';
@@ -23,9 +23,9 @@ import { makeNewMember, returnsEmpty } from './redeploy.ts';
 
 const joinAttempts = 3;
 
-const hasHook = ({ generation }: Search, name: string): boolean => generation.replicas?.hooks?.includes(name) === true;
+const hasHook = ({ generation }: PlayState, name: string): boolean => generation.replicas?.hooks?.includes(name) === true;
 
-const mayKill = ({ generation }: Search): boolean => generation.replicas?.crashes().includes('kill') === true;
+const mayKill = ({ generation }: PlayState): boolean => generation.replicas?.crashes().includes('kill') === true;
 
 /** Asks the step's node to remove another, or to take the removed one a stage further. */
 export function changeMembers(context: MoveContext, { whom }: MoveOf<'change-members'>): void {
@@ -68,7 +68,7 @@ function mayAdvance({ search, disruptions }: RoundState, removal: Removal): bool
   return (hasHook(search, 'addLearner') ? disruptions.at(removal.node) : disruptions.active).length === 0;
 }
 
-function describeStage(search: Search, { node, isLearner, needsRestart }: Removal): string {
+function describeStage(search: PlayState, { node, isLearner, needsRestart }: Removal): string {
   if (isLearner) return `give ${node} its vote`;
   const how = returnsEmpty(search)
     ? 'as a new member with an empty disk'
@@ -76,7 +76,7 @@ function describeStage(search: Search, { node, isLearner, needsRestart }: Remova
   return `add ${node} ${how}${hasHook(search, 'addLearner') ? ', without a vote' : ''}`;
 }
 
-async function remove(search: Search, asked: NodeId, removal: Removal): Promise<void> {
+async function remove(search: PlayState, asked: NodeId, removal: Removal): Promise<void> {
   const { type } = await search.hook({ action: 'leave', node: asked, input: removal.node });
   removal.isCertain = type === 'ok';
 }
@@ -99,7 +99,7 @@ async function advance(round: RoundState, asked: NodeId, removal: Removal): Prom
 }
 
 /** Only a node that is surely out may lose its disk, or become a learner. */
-export const mustLeaveFirst = (search: Search, { isCertain, isLearner }: Removal): boolean =>
+export const mustLeaveFirst = (search: PlayState, { isCertain, isLearner }: Removal): boolean =>
   !isCertain && !isLearner && (returnsEmpty(search) || hasHook(search, 'addLearner'));
 
 /** Adds the nodes that may have been removed again. Resolves to whether the membership is complete. */

@@ -4,17 +4,17 @@ import type { ContainerChangeName } from '#harness/core/model/stack/container';
 import type { InjectedFault } from '#harness/core/model/steps';
 import type { NodeId } from '#harness/core/model/types';
 import type { Generation } from '../generation.ts';
-import type { MoveContext, MoveOf, Search } from '../play/state.ts';
+import type { MoveContext, MoveOf, PlayState } from '../play/state.ts';
 import { nameOf } from '../play/words.ts';
 import { endDisruptions, takeAway } from './outages.ts';
 import { nextToStop } from './roll.ts';
 
-export const returnsEmpty = ({ cluster }: Pick<Search, 'cluster'>): boolean =>
+export const returnsEmpty = ({ cluster }: Pick<PlayState, 'cluster'>): boolean =>
   cluster.redeployment?.changes.includes('newMember') === true && cluster.redeployment.apply !== undefined;
 
 /** A node that does not stop in time is killed, so its data must survive that. Empty if the service has no `upgrade`. */
 export function nodesToUpgrade(
-  { cluster }: Pick<Search, 'cluster'>,
+  { cluster }: Pick<PlayState, 'cluster'>,
   { replicas, crashes }: Generation,
 ): readonly NodeId[] {
   const { redeployment } = cluster;
@@ -47,7 +47,7 @@ export async function upgrade(context: MoveContext, { back }: MoveOf<'upgrade'>)
  * Kills a removed node, and erases its disk. It starts when the fault is healed. The history has only the kill, because
  * the rules would take a wipe for the loss of a member's data, and allow the group to lose writes.
  */
-export async function makeNewMember(search: Search, node: NodeId): Promise<InjectedFault> {
+export async function makeNewMember(search: PlayState, node: NodeId): Promise<InjectedFault> {
   const { cluster } = search;
   const kill = await search.inject('kill', { target: node });
   search.leaders.forget(node);
@@ -57,7 +57,7 @@ export async function makeNewMember(search: Search, node: NodeId): Promise<Injec
   return kill;
 }
 
-function changesOf({ containerChanges }: Search, node: NodeId): Set<ContainerChangeName> {
+function changesOf({ containerChanges }: PlayState, node: NodeId): Set<ContainerChangeName> {
   const changes = containerChanges.get(node) ?? new Set();
   containerChanges.set(node, changes);
   return changes;

@@ -2,13 +2,13 @@
 
 import type { NodeId } from '#harness/core/model/types';
 import type { Generation } from '../generation.ts';
-import type { MoveContext, Search } from '../play/state.ts';
+import type { MoveContext, PlayState } from '../play/state.ts';
 import { nameOf } from '../play/words.ts';
 import { canLeave, endDisruptions, takeAway } from './outages.ts';
 
 /** A node that does not stop in time is killed, so these are the nodes that may be killed alone. */
 export function nodesToStop(
-  { cluster }: Pick<Search, 'cluster'>,
+  { cluster }: Pick<PlayState, 'cluster'>,
   { replicas, crashes }: Generation,
 ): readonly NodeId[] {
   if (!cluster.can.has('stop') || !(replicas?.crashes() ?? crashes.nemeses()).includes('kill')) return [];

@@ -10,7 +10,7 @@ import { runsWith } from '#harness/core/model/revision';
 import { hookFault } from '#harness/core/model/steps';
 import type { History, Nanos, NodeId } from '#harness/core/model/types';
 import { stepNote } from '#harness/core/search/round';
-import type { Search } from './state.ts';
+import type { PlayState } from './state.ts';
 import { nameOf } from './words.ts';
 
 const longestPause = seconds(120);
@@ -31,7 +31,7 @@ export function endOfBackoff(history: Pick<History, 'faults'>): Nanos {
 }
 
 /** Resets the connections of the nodes, if their backoff could take much of the time that they have to serve again. */
-export async function endBackoff(search: Search, nodes: readonly NodeId[], limit: Nanos): Promise<void> {
+export async function endBackoff(search: PlayState, nodes: readonly NodeId[], limit: Nanos): Promise<void> {
   const { cluster, tryInject, note } = search;
   const usesTcp = cluster.world !== 'sim' || cluster.simulatesPrograms;
   if (!usesTcp || !mayBackOff(search, limit)) return;
@@ -42,7 +42,7 @@ export async function endBackoff(search: Search, nodes: readonly NodeId[], limit
   note(exemptionNote, 'tcp-backoff');
 }
 
-function mayBackOff({ soFar, now }: Search, limit: Nanos): boolean {
+function mayBackOff({ soFar, now }: PlayState, limit: Nanos): boolean {
   const history = soFar();
   if (runsWith('narrowExemptions', history.header)) return endOfBackoff(history) - now() > toleratedShare * limit;
   const first = injectedFaults(history).find(({ nemesis }) => nemesis !== hookFault && nemesis !== 'slow');
@@ -50,7 +50,7 @@ function mayBackOff({ soFar, now }: Search, limit: Nanos): boolean {
 }
 
 /** Waits for work that needs all nodes, and ends their backoff if that takes a while. */
-export async function despiteBackoff(search: Search, work: Promise<void>): Promise<void> {
+export async function despiteBackoff(search: PlayState, work: Promise<void>): Promise<void> {
   const { header } = search.soFar();
   const limit = header.load?.recoverWithin ?? 0;
   if (!runsWith('narrowExemptions', header) || limit === 0 || search.cluster.nodes.length === 1) return work;

@@ -15,7 +15,7 @@ import { Tally } from '../coverage.ts';
 import type { Replicas } from '../generation.ts';
 import { Disruptions } from './disruptions.ts';
 import type { Aftermath } from './endings/strategy.ts';
-import type { RoundState, Search } from './state.ts';
+import type { RoundState, PlayState } from './state.ts';
 
 const nodes = ['n1', 'n2', 'n3'];
 
@@ -128,7 +128,7 @@ export function fakeGroup(flaws: Flaws = {}): FakeGroup {
       for (const node of cut) away.add(node);
       return { heal: async () => void cut.map((node) => away.delete(node)) };
     },
-  } as unknown as Search;
+  } as unknown as PlayState;
   const load = { send() {}, track() {}, stop: () => false, async finish() {} };
   const round = {
     search,

@@ -3,7 +3,7 @@
 import type { Nanos, NodeId } from '#harness/core/model/types';
 import { stepNote } from '#harness/core/search/round';
 import { cutOff } from '../moves/outages.ts';
-import { majorityOf, type RoundState, replicaNodes, type Search, without } from './state.ts';
+import { majorityOf, type RoundState, replicaNodes, type PlayState, without } from './state.ts';
 import { describeLeaving, nameOf } from './words.ts';
 import { awaitWrite } from './writes/await-write.ts';
 
@@ -23,7 +23,7 @@ export async function makeLead(round: RoundState, node: NodeId): Promise<boolean
   return (await leaderNow()) === node;
 }
 
-const electionTime = ({ generation }: Search): Nanos => 4 * generation.reactsWithin;
+const electionTime = ({ generation }: PlayState): Nanos => 4 * generation.reactsWithin;
 
 async function askToHandOver({ search }: RoundState, leader: NodeId, node: NodeId): Promise<void> {
   search.note(stepNote, `The leader ${leader} is asked to hand over to ${node}.`);

@@ -7,7 +7,7 @@ import type { Round } from '#harness/core/search/round';
 import { createRandom, type Random } from '#harness/core/util/random';
 import { someOf } from '../draws.ts';
 import { defaultClients } from '../generation.ts';
-import type { Search } from './state.ts';
+import type { PlayState } from './state.ts';
 
 export interface RoundLoad {
   /** Sends one operation of the load to a node. */
@@ -28,7 +28,7 @@ const longTimeoutShares = [0, 0, 0.3];
 const pauseAfterError = milliseconds(200);
 
 export function startLoad(
-  search: Search,
+  search: PlayState,
   { rate, hooksEveryMs, stream }: Pick<Round, 'rate' | 'hooksEveryMs' | 'stream'>,
 ): RoundLoad {
   const { generation, leaders, clientNodes, sleep, now } = search;

@@ -7,19 +7,19 @@ import { groupsOf } from '#harness/core/util/groups';
 import { calledIn } from '../../lib/timeline.ts';
 import { contentOf } from '../audit.ts';
 import { catchUpTimeout, type Replicas } from '../generation.ts';
-import { type Search, without } from './state.ts';
+import { type PlayState, without } from './state.ts';
 
 const retryPause = milliseconds(200);
 
 /** Finds out, before the first fault, whether followers serve reads. */
-export async function probeReaders(search: Search, { readers, readNewest }: Replicas): Promise<void> {
+export async function probeReaders(search: PlayState, { readers, readNewest }: Replicas): Promise<void> {
   const reads = await Promise.all(readers.map((node) => readNewest(node)));
   search.allServeReads = reads.every(isOk);
 }
 
 /** Reads at all nodes that serve reads now, and resolves to those. */
 export async function readServingNodes(
-  search: Search,
+  search: PlayState,
   replicas: Replicas,
   except: readonly NodeId[],
 ): Promise<NodeId[]> {
@@ -34,7 +34,7 @@ export async function readServingNodes(
 }
 
 export async function servesReads(
-  { within, sleep }: Search,
+  { within, sleep }: PlayState,
   replicas: Replicas,
   node: NodeId,
   timeout: Nanos,
@@ -54,7 +54,7 @@ export async function servesReads(
  * @param since changes after this time are read even if an earlier audit has covered them
  */
 export async function readAt(
-  search: Search,
+  search: PlayState,
   replicas: Replicas,
   nodes: readonly NodeId[],
   since = search.now(),
@@ -72,7 +72,7 @@ export async function readAt(
 }
 
 /** Whether the same request for a key has had different answers since then. */
-export function haveAnswersDiffered({ soFar, now }: Search, from: Nanos): boolean {
+export function haveAnswersDiffered({ soFar, now }: PlayState, from: Nanos): boolean {
   const answered = calledIn(soFar().operations, { from, to: now() }).filter(
     (one) => isOk(one) && one.key !== undefined,
   );

@@ -3,7 +3,7 @@
 import type { NodeId } from '#harness/core/model/types';
 import type { Role } from '#harness/core/search/round';
 import type { Random } from '#harness/core/util/random';
-import { majorityOf, presentNodes, type RoundState, replicaNodes, type Search, without } from './state.ts';
+import { majorityOf, presentNodes, type RoundState, replicaNodes, type PlayState, without } from './state.ts';
 
 /** @param cause the node at which the step's trigger fired */
 export function nodesWith(round: RoundState, role: Role, cause: NodeId | undefined, random: Random): readonly NodeId[] {
@@ -38,7 +38,7 @@ export function nodesWith(round: RoundState, role: Role, cause: NodeId | undefin
 }
 
 /** Lists the first nodes of `away` that must return so that only a minority stays away. One node may always stay. */
-export function surplusOf(search: Search, away: readonly NodeId[]): NodeId[] {
+export function surplusOf(search: PlayState, away: readonly NodeId[]): NodeId[] {
   const mayStay = Math.max(1, replicaNodes(search).length - majorityOf(search));
   return away.slice(0, Math.max(0, away.length - mayStay));
 }

@@ -4,7 +4,7 @@ import type { Round } from '#harness/core/search/round';
 import { Tally } from '../coverage.ts';
 import { after } from '../draw/swarm.ts';
 import { playRound } from './round.ts';
-import type { Search } from './state.ts';
+import type { PlayState } from './state.ts';
 
 const requestAfterOneSecond = { stream: 0, ...after(1000, 'all', { do: 'send', what: 'requests', count: 1 }) };
 const round: Round = {
@@ -36,6 +36,6 @@ it.each([
       time += duration;
     },
   };
-  await playRound(search as unknown as Search, round, deadline);
+  await playRound(search as unknown as PlayState, round, deadline);
   expect(calls).toEqual([...Array(moves).fill('request'), 'read']);
 });

@@ -3,7 +3,7 @@
 import { formatDuration } from '#harness/core/measure/format';
 import { milliseconds } from '#harness/core/model/define';
 import type { Nanos } from '#harness/core/model/types';
-import { type Round, type Step, stepNote } from '#harness/core/search/round';
+import { type Round, type RoundStep, stepNote } from '#harness/core/search/round';
 import { stepHeadings } from '#harness/core/search/step-counts';
 import { createRandom } from '#harness/core/util/random';
 import { damage } from '../moves/damage.ts';
@@ -19,7 +19,7 @@ import { Disruptions } from './disruptions.ts';
 import { endRound } from './endings/end-round.ts';
 import { startLoad } from './load.ts';
 import { nodesWith } from './roles.ts';
-import type { MoveContext, RoundState, Search } from './state.ts';
+import type { MoveContext, RoundState, PlayState } from './state.ts';
 import { awaitTrigger, type Firing } from './triggers.ts';
 
 /**
@@ -27,7 +27,7 @@ import { awaitTrigger, type Firing } from './triggers.ts';
  *
  * @param deadline the steps that have not begun by then are left out, once the round has made a move
  */
-export async function playRound(search: Search, plan: Round, deadline = Number.POSITIVE_INFINITY): Promise<boolean> {
+export async function playRound(search: PlayState, plan: Round, deadline = Number.POSITIVE_INFINITY): Promise<boolean> {
   const start = search.now();
   const round = beginRound(search, plan);
   const { watchedNodes } = search.generation;
@@ -50,7 +50,7 @@ export async function playRound(search: Search, plan: Round, deadline = Number.P
   }
 }
 
-const beginRound = (search: Search, plan: Round): RoundState => ({
+const beginRound = (search: PlayState, plan: Round): RoundState => ({
   search,
   disruptions: new Disruptions(),
   load: startLoad(search, plan),
@@ -62,7 +62,7 @@ const beginRound = (search: Search, plan: Round): RoundState => ({
 });
 
 /** Resolves to whether the move was made. */
-async function playStep(round: RoundState, step: Step): Promise<boolean> {
+async function playStep(round: RoundState, step: RoundStep): Promise<boolean> {
   const { search } = round;
   const { trigger, delayMs, role, move } = step;
   const random = createRandom(step.stream);

@@ -3,7 +3,7 @@
 import type { ContainerChangeName } from '#harness/core/model/stack/container';
 import type { InjectedFault, StepControls } from '#harness/core/model/steps';
 import type { Nanos, NodeId } from '#harness/core/model/types';
-import type { Move, Step } from '#harness/core/search/round';
+import type { Move, RoundStep } from '#harness/core/search/round';
 import type { Random } from '#harness/core/util/random';
 import type { Tally } from '../coverage.ts';
 import type { Generation } from '../generation.ts';
@@ -14,7 +14,7 @@ import type { RoundLoad } from './load.ts';
 import type { LogLines } from './log-lines.ts';
 import type { Watchers } from './watches.ts';
 
-export interface Search extends StepControls {
+export interface PlayState extends StepControls {
   readonly generation: Generation;
   readonly leaders: Leaders;
   readonly lines: LogLines;
@@ -50,7 +50,7 @@ export interface Removal {
 }
 
 export interface RoundState {
-  readonly search: Search;
+  readonly search: PlayState;
   readonly disruptions: Disruptions;
   readonly load: RoundLoad;
   /** The hooks whose calls have not ended. */
@@ -69,8 +69,8 @@ export interface RoundState {
 /** What a move gets. */
 export interface MoveContext {
   readonly round: RoundState;
-  readonly search: Search;
-  readonly step: Step;
+  readonly search: PlayState;
+  readonly step: RoundStep;
   /** Depends only on the step, so another seed changes the timing but not the choices. */
   readonly random: Random;
   /** The nodes that have the step's role. There may be none. */
@@ -81,7 +81,7 @@ export interface MoveContext {
 
 export type MoveOf<Name extends Move['do']> = Extract<Move, { readonly do: Name }>;
 
-export const replicaNodes = ({ generation }: Search): readonly NodeId[] => generation.replicas?.nodes() ?? [];
+export const replicaNodes = ({ generation }: PlayState): readonly NodeId[] => generation.replicas?.nodes() ?? [];
 
 /** The replicas that are neither away nor known to be removed. */
 export function presentNodes({ search, disruptions: { away }, removals }: RoundState): NodeId[] {
@@ -94,4 +94,4 @@ export const removedNodes = ({ removals }: RoundState): NodeId[] => removals.map
 export const without = (nodes: readonly NodeId[], others: readonly (NodeId | undefined)[]): NodeId[] =>
   nodes.filter((node) => !others.includes(node));
 
-export const majorityOf = (search: Search): number => Math.floor(replicaNodes(search).length / 2) + 1;
+export const majorityOf = (search: PlayState): number => Math.floor(replicaNodes(search).length / 2) + 1;

@@ -4,7 +4,7 @@ import type { NodeActivity } from '#harness/core/faults/activity';
 import type { NodeId } from '#harness/core/model/types';
 import type { Trigger } from '#harness/core/search/round';
 import type { Random } from '#harness/core/util/random';
-import { majorityOf, presentNodes, type RoundState, type Search } from './state.ts';
+import { majorityOf, presentNodes, type RoundState, type PlayState } from './state.ts';
 import { awaitWriteAndAskAbsent } from './writes/await-write.ts';
 
 export interface Firing {
@@ -46,7 +46,7 @@ export async function awaitTrigger(round: RoundState, trigger: Trigger, random: 
   }
 }
 
-async function awaitRareLine(search: Search, nodes: readonly NodeId[], random: Random): Promise<Firing | undefined> {
+async function awaitRareLine(search: PlayState, nodes: readonly NodeId[], random: Random): Promise<Firing | undefined> {
   const firing = new Promise<Firing>((fire) => {
     search.lines.listener = (node, shape, count) => {
       // The draw depends on the line alone, so the step fires at the same one under another timing.
@@ -92,5 +92,5 @@ function describeMatch(trigger: Trigger, activity: NodeActivity): string | undef
   return matches ? `${activity.node} begins its \`${activity.site}\`` : undefined;
 }
 
-const inTime = ({ sleep, generation }: Search, firing: Promise<Firing>): Promise<Firing | undefined> =>
+const inTime = ({ sleep, generation }: PlayState, firing: Promise<Firing>): Promise<Firing | undefined> =>
   Promise.race([firing, sleep(timeouts.activity * generation.reactsWithin).then(() => undefined)]);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { createRandom } from '#harness/core/util/random';
 import { Tally } from '../coverage.ts';
-import type { Search } from './state.ts';
+import type { PlayState } from './state.ts';
 import { Watchers } from './watches.ts';
 
 it('moves one watcher to a node that is away, and resumes after its last event', async () => {
@@ -16,7 +16,7 @@ it('moves one watcher to a node that is away, and resumes after its last event',
       await until;
       return { action: 'watch', completion: { type: 'ok', output: [{ key: 'k', value: 1, version: 7 }] } };
     },
-  } as unknown as Search;
+  } as unknown as PlayState;
   const watchers = new Watchers();
   const end = watchers.start(search, ['n1'], createRandom(1));
   await watchers.moveTo(search, ['n2']);

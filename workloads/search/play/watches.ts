@@ -4,7 +4,7 @@ import { isOk } from '#harness/core/measure/outcomes';
 import type { Json, NodeId, Operation } from '#harness/core/model/types';
 import type { Random } from '#harness/core/util/random';
 import { timeUpTo } from '../draws.ts';
-import type { Search } from './state.ts';
+import type { PlayState } from './state.ts';
 
 /** An event in the output of the operation `watch`. */
 export type Received = { readonly key: string; readonly value: Json; readonly version: number };
@@ -35,7 +35,7 @@ export class Watchers {
   #watchers: readonly Watcher[] = [];
 
   /** Starts one watcher more than there are nodes. Returns a function that ends them, once the last events have had time to arrive. */
-  start(search: Search, nodes: readonly NodeId[], random: Random): () => Promise<void> {
+  start(search: PlayState, nodes: readonly NodeId[], random: Random): () => Promise<void> {
     let close = (): void => {};
     const round = { isOver: false, end: new Promise<void>((resolve) => (close = resolve)) };
     this.#watchers = Array.from({ length: nodes.length + 1 }, (_, number) => ({
@@ -60,7 +60,7 @@ export class Watchers {
    * Has one watcher that is at another node resume at one of these, after it has had time for the newest events. It thus asks a
    * node that is behind for a version that the node does not know yet, and stays while the node catches up.
    */
-  async moveTo({ sleep, generation }: Search, away: readonly NodeId[]): Promise<void> {
+  async moveTo({ sleep, generation }: PlayState, away: readonly NodeId[]): Promise<void> {
     const node = away.find((one) => generation.watchedNodes?.includes(one));
     if (node === undefined) return;
     await sleep(times.lastEvents * generation.reactsWithin);
@@ -71,7 +71,7 @@ export class Watchers {
     await sleep(times.lastEvents * generation.reactsWithin);
   }
 
-  async #watchOnce(search: Search, watcher: Watcher, nodes: readonly NodeId[], roundEnd: Promise<void>): Promise<void> {
+  async #watchOnce(search: PlayState, watcher: Watcher, nodes: readonly NodeId[], roundEnd: Promise<void>): Promise<void> {
     const { send, sleep, generation, tally } = search;
     const { reactsWithin } = generation;
     const { number, random, movesTo } = watcher;

@@ -2,14 +2,14 @@
 
 import type { NodeId } from '#harness/core/model/types';
 import type { Disruption } from './disruptions.ts';
-import type { Search } from './state.ts';
+import type { PlayState } from './state.ts';
 
 /** "a, b and c" */
 const inWords = (items: readonly string[]): string =>
   items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
 
 /** "the leader n1 and n2" */
-export function nameOf({ leaders, cluster }: Search, nodes: readonly NodeId[]): string {
+export function nameOf({ leaders, cluster }: PlayState, nodes: readonly NodeId[]): string {
   if (nodes.length > 1 && nodes.length === cluster.nodes.length) return 'all nodes';
   const leader = leaders.among(nodes);
   return inWords(nodes.toSorted().map((node) => (node === leader ? `the leader ${node}` : node)));
@@ -25,7 +25,7 @@ const verbs: Readonly<Record<string, readonly [string, string]>> = {
 };
 
 /** "n1 and n2 are killed" */
-export const describeLeaving = (search: Search, nodes: readonly NodeId[], nemesis: string): string =>
+export const describeLeaving = (search: PlayState, nodes: readonly NodeId[], nemesis: string): string =>
   `${nameOf(search, nodes)} ${verbs[nemesis]?.[nodes.length === 1 ? 0 : 1] ?? `left by ${nemesis}`}`;
 
 /** "n1 and n2 return, and n3 gets the old messages" */

@@ -5,7 +5,7 @@
 import { describeAny, operationText, outputOf, stateText } from '../model.ts';
 import type { Partition } from '../partition.ts';
 import { reconstructOrder } from '../search/reconstruct.ts';
-import { breadthFirst, type Search } from '../search/search.ts';
+import { breadthFirst, type StateSearch } from '../search/search.ts';
 import { DUE, furthest, LEVEL, LOST, STATE } from '../search/space.ts';
 import { byReturn } from '../search/timeline.ts';
 import type { CheckOptions, Counterexample, Operation } from '../types.ts';
@@ -26,7 +26,7 @@ const MAX_STORED_STATES = 10_000;
 type Depth = CheckOptions['explain'];
 
 /** Explains a violation. `failed` is a search that finished without finding a linearization. */
-export function explain<S, I, O>(part: Partition<S, I, O>, failed: Search<S, I, O>, depth: Depth): Counterexample<S> {
+export function explain<S, I, O>(part: Partition<S, I, O>, failed: StateSearch<S, I, O>, depth: Depth): Counterexample<S> {
   const { model, timeline } = failed.problem;
   const hasNoLookahead = !model.restrict && !model.growth && !model.pin;
   // A search that reached a level has linearized all earlier returns.
@@ -77,7 +77,7 @@ function reachOf<S, I, O>(
   return { stuck, order, states: undefined };
 }
 
-function longest<S, I, O>(search: Search<S, I, O>): Reach<S> {
+function longest<S, I, O>(search: StateSearch<S, I, O>): Reach<S> {
   const { problem, space } = search;
   const { words, stride, size } = space;
   const level = furthest(space);

@@ -4,7 +4,7 @@
 
 import { buildProblem, type LostClass, type Problem } from '../search/problem.ts';
 import { reconstructOrder } from '../search/reconstruct.ts';
-import { breadthFirst, depthFirst, type Search } from '../search/search.ts';
+import { breadthFirst, depthFirst, type StateSearch } from '../search/search.ts';
 import type { Model, Operation } from '../types.ts';
 import { canonicalKey } from '../util/key.ts';
 import { getOrCreate, groupBy } from '../util/lists.ts';
@@ -85,7 +85,7 @@ export function makeForgetting<S, I, O>(
     }
   }
 
-  function run(search: Search<S, I, O>, limit: number): boolean | undefined {
+  function run(search: StateSearch<S, I, O>, limit: number): boolean | undefined {
     const outcome = search.run(limit);
     used += search.space.size;
     return outcome;
@@ -109,7 +109,7 @@ function unlimited<S, I, O>(problem: Problem<S, I, O>, known: number, counted: R
 }
 
 /** The classes that the relaxed linearization used more often than they are available. */
-function overusedClasses<S, I, O>(relaxed: Search<S, I, O>, exact: Problem<S, I, O>, known: number): number[] {
+function overusedClasses<S, I, O>(relaxed: StateSearch<S, I, O>, exact: Problem<S, I, O>, known: number): number[] {
   const lost = reconstructOrder(relaxed).filter((op) => exact.timeline.returnLevel[op] === -1);
   const uses = groupBy(lost, (op) => exact.classOf[op]);
   return exact.lost.flatMap(({ classId, ops }) => {

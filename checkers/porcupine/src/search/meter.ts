@@ -2,7 +2,7 @@
 // arrays and state keys rather than measured, so the verdict is the same on every machine.
 
 import type { CheckOptions } from '../types.ts';
-import type { Search } from './search.ts';
+import type { StateSearch } from './search.ts';
 import { type Space, spaceBytes } from './space.ts';
 
 export const DEFAULT_CONFIGURATIONS = 4_000_000;
@@ -12,11 +12,11 @@ const SLICE = 512;
 
 export interface Meter {
   /** Continues the search for up to `turn` configurations. Returns `undefined` if it has not finished. */
-  run<S, I, O>(search: Search<S, I, O>, turn: number): boolean | undefined;
+  run<S, I, O>(search: StateSearch<S, I, O>, turn: number): boolean | undefined;
   /** Counts configurations that were visited outside `run`. */
   spend(configurations: number): void;
   /** Stops counting the memory of a discarded search. */
-  release<S, I, O>(search: Search<S, I, O>): void;
+  release<S, I, O>(search: StateSearch<S, I, O>): void;
   /** The remaining configurations, or 0 if time or memory has run out. */
   left(): number;
   used(): number;
@@ -34,7 +34,7 @@ export function makeMeter({ budget = {} }: CheckOptions): Meter {
   let ranOut: 'time' | 'memory' | undefined;
   const left = (): number => (ranOut === undefined ? limit - used : 0);
 
-  function run<S, I, O>(search: Search<S, I, O>, turn: number): boolean | undefined {
+  function run<S, I, O>(search: StateSearch<S, I, O>, turn: number): boolean | undefined {
     const { space } = search;
     const end = space.size + turn;
     for (;;) {
@@ -48,7 +48,7 @@ export function makeMeter({ budget = {} }: CheckOptions): Meter {
     }
   }
 
-  function checkLimits<S, I, O>({ space, problem }: Search<S, I, O>): void {
+  function checkLimits<S, I, O>({ space, problem }: StateSearch<S, I, O>): void {
     const current = spaceBytes(space) + problem.transitions.bytes;
     bytes += current - (bytesOf.get(space) ?? 0);
     bytesOf.set(space, current);
@@ -57,7 +57,7 @@ export function makeMeter({ budget = {} }: CheckOptions): Meter {
     else if (Date.now() > deadline) ranOut = 'time';
   }
 
-  function release<S, I, O>({ space }: Search<S, I, O>): void {
+  function release<S, I, O>({ space }: StateSearch<S, I, O>): void {
     bytes -= bytesOf.get(space) ?? 0;
     bytesOf.delete(space);
   }

@@ -1,12 +1,12 @@
 // Reconstructs the linearization that led to a configuration. A configuration stores only the move from its parent, so
 // the reads and hidden writes in between are recovered by replaying the path.
 import { ints } from '../util/ints.ts';
-import type { Search } from './search.ts';
+import type { StateSearch } from './search.ts';
 import { BY, LEVEL, PARENT, type Space } from './space.ts';
 import { IMPOSSIBLE, next } from './transitions.ts';
 
 /** The operations that are linearized in configuration `id`, in order, as indices into the problem's operations. */
-export function reconstructOrder<S, I, O>({ problem, space, found }: Search<S, I, O>, id = found): number[] {
+export function reconstructOrder<S, I, O>({ problem, space, found }: StateSearch<S, I, O>, id = found): number[] {
   const { timeline, transitions, classOf, operations } = problem;
   const { levels, target, readers } = timeline;
   const done = ints(operations.length);

@@ -7,11 +7,11 @@
 
 import type { LostClass, Problem } from './problem.ts';
 import type { Saturation } from './saturation.ts';
-import { breadthFirst, type Search } from './search.ts';
+import { breadthFirst, type StateSearch } from './search.ts';
 import { furthest } from './space.ts';
 
 /** Only `false` is conclusive. The search also returns `true` when it reaches the saturation level. */
-export function relaxedSearch<S, I, O>(problem: Problem<S, I, O>, saturation: Saturation): Search<S, I, O> {
+export function relaxedSearch<S, I, O>(problem: Problem<S, I, O>, saturation: Saturation): StateSearch<S, I, O> {
   // A counter without a mask reads as 0, and a counter without a guard is not compared.
   const lost = problem.lost.map((lostClass): LostClass => ({ ...lostClass, word: 0, shift: 0, mask: 0 }));
   const search = breadthFirst({ ...problem, lost, guards: new Int32Array(1), detours: saturation });

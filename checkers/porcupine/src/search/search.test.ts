@@ -15,7 +15,7 @@ import { buildProblem } from './problem.ts';
 import { reconstructOrder } from './reconstruct.ts';
 import { relaxedSearch } from './relaxed.ts';
 import { findSaturation } from './saturation.ts';
-import { breadthFirst, depthFirst, type Search } from './search.ts';
+import { breadthFirst, depthFirst, type StateSearch } from './search.ts';
 import { sweep } from './sweep.ts';
 
 const strategies = { depthFirst, breadthFirst };
@@ -65,7 +65,7 @@ function agree<S, I, O>(kind: Kind<S, I, O>): void {
 }
 
 /** Runs in turns, as `checkOperations` does. Gives up if lost enqueues create too many states. */
-function stepwise<S, I, O>(search: Search<S, I, O>): boolean | undefined {
+function stepwise<S, I, O>(search: StateSearch<S, I, O>): boolean | undefined {
   for (let limit = 2; limit < 10_000; limit += 3) {
     const outcome = search.run(limit);
     if (outcome !== undefined) return outcome;

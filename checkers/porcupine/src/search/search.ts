@@ -10,7 +10,7 @@ import { reconstructOrder } from './reconstruct.ts';
 import { isCovered, LEVEL, LINK, LOST, type Space, STATE } from './space.ts';
 import { IMPOSSIBLE, next } from './transitions.ts';
 
-export interface Search<S, I, O> {
+export interface StateSearch<S, I, O> {
   readonly problem: Problem<S, I, O>;
   readonly space: Space;
   /** The id of the final configuration, or -1. */
@@ -19,10 +19,10 @@ export interface Search<S, I, O> {
   run(limit: number): boolean | undefined;
 }
 
-export function depthFirst<S, I, O>(problem: Problem<S, I, O>): Search<S, I, O> {
+export function depthFirst<S, I, O>(problem: Problem<S, I, O>): StateSearch<S, I, O> {
   const context = makeContext(problem);
   const { space, moves } = context;
-  const search: Search<S, I, O> = { problem, space, found: begin(context), run };
+  const search: StateSearch<S, I, O> = { problem, space, found: begin(context), run };
   // Pairs of a configuration and its number of tried moves. Backtracking is rare, so the other moves are listed again
   // then.
   const stack = space.size > 0 ? [0, 0] : [];
@@ -84,11 +84,11 @@ function rankOf<S, I, O>(problem: Problem<S, I, O>, state: number, target: numbe
   return move >= 0 ? 2 : overwrites ? 4 : 3;
 }
 
-export function breadthFirst<S, I, O>(problem: Problem<S, I, O>): Search<S, I, O> {
+export function breadthFirst<S, I, O>(problem: Problem<S, I, O>): StateSearch<S, I, O> {
   const context = makeContext(problem);
   const { space, moves } = context;
   const { levels } = problem.timeline;
-  const search: Search<S, I, O> = { problem, space, found: begin(context), run };
+  const search: StateSearch<S, I, O> = { problem, space, found: begin(context), run };
   const heads = new Int32Array(levels + 1).fill(-1); // by level: the head of a linked list of configurations
   let level = -1;
   // The current level's configurations, by the number of lost operations used. Taking the fewest first visits each

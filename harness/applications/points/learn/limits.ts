@@ -123,7 +123,7 @@ export async function limitPoints(
   const tries = flows.actionOf(step).limitTries ?? defaultTries;
   if (tries === 0 || !context.isWanted(step, '/at-limit')) return [];
   flows.executor.progress(['step', `looking for a limit of \`${step}\``]);
-  const search: Search = { context, profile, tries, isNamed, single: [] };
+  const search: LimitProbe = { context, profile, tries, isNamed, single: [] };
   for (const family of competitorsOf(context, profile)) {
     for (const competitors of family) {
       const points = await searchWith(search, competitors);
@@ -142,7 +142,7 @@ export async function limitPoints(
   return [];
 }
 
-interface Search {
+interface LimitProbe {
   readonly context: PairContext;
   readonly profile: StepProfile;
   readonly tries: number;
@@ -154,7 +154,7 @@ interface Search {
 }
 
 /** Resolves to undefined if the requests of these competitors use nothing up. */
-async function searchWith(search: Search, competitors: Competitors): Promise<readonly FlowPoint[] | undefined> {
+async function searchWith(search: LimitProbe, competitors: Competitors): Promise<readonly FlowPoint[] | undefined> {
   const { context, profile, tries } = search;
   const [{ flows }, { step, tables }] = [context.baselines, profile];
   const repeater = new Repeater(flows, step, { competitors });
@@ -177,7 +177,7 @@ async function searchWith(search: Search, competitors: Competitors): Promise<rea
 
 /** The points at the limit that ended the repeats, if one did. */
 async function pointsAfter(
-  search: Search,
+  search: LimitProbe,
   repeater: Repeater,
   competitors: Competitors,
   counter?: Counter,

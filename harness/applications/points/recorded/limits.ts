@@ -25,7 +25,7 @@ import { type RecordedRunner, recordedInstance } from './runner.ts';
 
 const sameClient: Competitors = { own: [], hasSameName: true, isSameUser: true };
 
-interface Search {
+interface LimitProbe {
   readonly flows: RecordedRunner;
   readonly write: Recorded;
   readonly method: RestoreMethod;
@@ -85,7 +85,7 @@ type LimitOutcome = Limit | { readonly kind: 'unreachable'; readonly reason: str
  * Sends the write twice to see whether it uses something up, and if so goes on to the limit. It tries one client first,
  * and then competitors that each send their own earlier requests.
  */
-async function findLimit(alone: Search, profile: StepProfile): Promise<LimitOutcome> {
+async function findLimit(alone: LimitProbe, profile: StepProfile): Promise<LimitOutcome> {
   const { flows, write } = alone;
   const { effects, refused } = await repeat(alone, 2);
   const [first = [], second = []] = effects;
@@ -106,7 +106,7 @@ async function findLimit(alone: Search, profile: StepProfile): Promise<LimitOutc
 }
 
 /** Repeats the write until it is refused. If that would take many requests, it first tries to start with less stock. */
-async function reachLimit(search: Search, counter: Counter | undefined): Promise<LimitOutcome> {
+async function reachLimit(search: LimitProbe, counter: Counter | undefined): Promise<LimitOutcome> {
   const { flows, write } = search;
   const requestsLeft = counter && counter.by < 0 ? Math.floor(counter.start / -counter.by) : 0;
   const lowered = counter && requestsLeft > defaultTries ? loweringOf(search, counter) : undefined;
@@ -129,7 +129,7 @@ async function reachLimit(search: Search, counter: Counter | undefined): Promise
  * Decides whether the refusal that ended the repeats shows a lasting limit, and not an error or a rate limit. It may
  * send the write once more, so the state must still be the one that the repeats have left.
  */
-async function confirmLimit(search: Search, repeats: Repeats, counter: Counter | undefined): Promise<LimitOutcome> {
+async function confirmLimit(search: LimitProbe, repeats: Repeats, counter: Counter | undefined): Promise<LimitOutcome> {
   const { flows, write, own, lowered } = search;
   const { effects, last } = repeats;
   const refused = asserted(repeats.refused, 'the repeats ended with a refusal');
@@ -147,7 +147,7 @@ async function confirmLimit(search: Search, repeats: Repeats, counter: Counter |
 }
 
 /** Restores the state before the write, and sends the write `total` times, or until it is refused or has no effect. */
-async function repeat(search: Search, total: number): Promise<Repeats> {
+async function repeat(search: LimitProbe, total: number): Promise<Repeats> {
   const { flows, write, own } = search;
   const effects: (readonly Fact[])[] = [];
   let client = await begin(search);
@@ -175,7 +175,7 @@ async function repeat(search: Search, total: number): Promise<Repeats> {
  * Restores the state before the write, and returns the client that is to send it. With `lowered`, it goes back to the
  * request that set the counter, sends that request with the lower number, and replays the writes in between.
  */
-async function begin({ flows, write, method, lowered }: Search): Promise<Instance> {
+async function begin({ flows, write, method, lowered }: LimitProbe): Promise<Instance> {
   if (lowered === undefined) {
     await restore(flows, write, method);
     return recordedInstance;
@@ -208,7 +208,7 @@ function ownRequestsOf(flows: RecordedRunner, write: Recorded): readonly Recorde
 }
 
 /** Finds the request that set the counter, and returns an edit of its body that leaves enough for only one write. */
-function loweringOf({ flows, write }: Search, counter: Counter): Setup['lowered'] {
+function loweringOf({ flows, write }: LimitProbe, counter: Counter): Setup['lowered'] {
   for (const { step, exchange, changes } of flows.neighbours.before(write).toReversed()) {
     if (!changes.some(({ table }) => counter.column.startsWith(`${table}.`))) continue;
     const { body } = partsOf(exchange.path, exchange);

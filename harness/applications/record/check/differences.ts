@@ -2,7 +2,7 @@
 import { unescaped } from '#harness/service/actions/values';
 import { withoutQuery } from '../capture/exchange.ts';
 import { basicUser, isTokenName } from '../plan/hints.ts';
-import type { Plan, Step } from '../plan/model.ts';
+import type { Plan, PlannedRequest } from '../plan/model.ts';
 import { sectionOf, slotsIn, slotsOf, stepAt, stepsIn, valueIn } from '../plan/plan.ts';
 import { type Hops, lastOf, targetOf } from '../plan/requests.ts';
 import { answerOf } from '../plan/sources.ts';
@@ -13,7 +13,7 @@ import { type Renames, renamesIn, shows } from './renames.ts';
 import type { Replay } from './replay.ts';
 
 export interface Difference extends Mismatch {
-  readonly step: Step;
+  readonly step: PlannedRequest;
   readonly aspect: 'request' | 'status' | 'redirect' | 'name' | 'answer' | 'rows';
   /** Identifies the field in all replays of the flow. */
   readonly place: string;
@@ -26,7 +26,7 @@ type Found = Mismatch & Pick<Difference, 'aspect'>;
 /** What a flow must reproduce. */
 export interface Recording {
   /** Also those that a plan has dropped: their effects must not be missing. */
-  readonly steps: readonly Step[];
+  readonly steps: readonly PlannedRequest[];
   /** See `Task`. */
   readonly isPart: boolean;
 }
@@ -35,8 +35,8 @@ export interface Recording {
 export function differencesOf({ steps, isPart }: Recording, plan: Plan, replay: Replay): Difference[] {
   const renames = renamesIn(plan, replay);
   const effects = replay.changes.map(effectsOf);
-  const effectsAt = (step: Step) => effects[stepsIn(plan, 'flow').indexOf(step)] ?? [];
-  function foundIn(step: Step): Found[] {
+  const effectsAt = (step: PlannedRequest) => effects[stepsIn(plan, 'flow').indexOf(step)] ?? [];
+  function foundIn(step: PlannedRequest): Found[] {
     const hops = replay.answers.get(step.index);
     if (step === replay.failure?.step)
       return [...(hops ? outcomeOf(step, hops, renames) : []), wrong('request', 'accepted', replay.failure.error)];
@@ -84,7 +84,7 @@ const wrong = (aspect: Found['aspect'], recorded: unknown, replayed: unknown, pa
   severity: 'wrong',
 });
 
-function outcomeOf({ hops: recorded }: Step, replayed: Hops, renames: Renames): Found[] {
+function outcomeOf({ hops: recorded }: PlannedRequest, replayed: Hops, renames: Renames): Found[] {
   for (const pick of [(hops: Hops) => hops[0], lastOf]) {
     const [before, after] = [pick(recorded).status, pick(replayed).status];
     if (before !== after) return [wrong('status', before, after)];
@@ -104,7 +104,7 @@ function outcomeOf({ hops: recorded }: Step, replayed: Hops, renames: Renames): 
 }
 
 /** Whether a request names something that the flow has made. */
-export const isAddressed = (step: Step, renames: Renames): boolean =>
+export const isAddressed = (step: PlannedRequest, renames: Renames): boolean =>
   renames.all.some(
     ({ slot }) =>
       ([step.message.path, step.message.body].flatMap(slotsIn).includes(slot) ||
@@ -112,7 +112,7 @@ export const isAddressed = (step: Step, renames: Renames): boolean =>
       !/csrf|nonce/i.test(slot.field),
   );
 
-function inAnswer(plan: Plan, step: Step, hops: Hops, renames: Renames): Found[] {
+function inAnswer(plan: Plan, step: PlannedRequest, hops: Hops, renames: Renames): Found[] {
   const firstWrite = stepsIn(plan, 'flow').find((one) => one.isWrite || isAddressed(one, renames));
   // It shows only what was there before.
   if (step.index < (firstWrite?.index ?? 0)) return [];

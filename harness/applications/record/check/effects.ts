@@ -6,7 +6,7 @@ import { preferring } from '#harness/core/util/preferring';
 import { isObject, leavesOf } from '#harness/service/json';
 import type { Change } from '../../changes/source.ts';
 import { isIdName, isSmallNumber } from '../plan/hints.ts';
-import type { Step } from '../plan/model.ts';
+import type { PlannedRequest } from '../plan/model.ts';
 import { slotsIn } from '../plan/plan.ts';
 import { closest, type Mismatch } from './json.ts';
 import type { Renames } from './renames.ts';
@@ -56,10 +56,10 @@ function changedColumns(before: Json, after: Json): Json {
 /** Only a time such as `last_seen` has changed, which is often written only now and then. */
 const isOnlyTouched = ({ kind, columns }: Effect): boolean => kind === 'changed' && JSON.stringify(columns) === '{}';
 
-export const changesOf = ({ hops }: Step): Change[] => hops.flatMap(({ changes = [] }) => changes);
+export const changesOf = ({ hops }: PlannedRequest): Change[] => hops.flatMap(({ changes = [] }) => changes);
 
 /** Those whose row has a value of the flow. A small ID also occurs by chance, so it counts only if this request has sent it. */
-export function ownEffectsOf(step: Step, renames: Renames): Effect[] {
+export function ownEffectsOf(step: PlannedRequest, renames: Renames): Effect[] {
   const sent = [step.message.path, step.message.body].flatMap(slotsIn);
   const ids = renames.all
     .filter(({ slot, recorded }) => isSmallNumber(recorded) && (slot.step === step.index || sent.includes(slot)))
@@ -80,7 +80,7 @@ export function ownEffectsOf(step: Step, renames: Renames): Effect[] {
  * @param atStep those of this step
  */
 export function effectMismatchesOf(
-  step: Step,
+  step: PlannedRequest,
   replayed: readonly Effect[],
   atStep: readonly Effect[],
   renames: Renames,

@@ -4,7 +4,7 @@ import type { Completion, Json } from '#harness/core/model/types';
 import type { Change } from '../../changes/source.ts';
 import type { Exchange } from '../capture/exchange.ts';
 import type { Tap } from '../capture/tap.ts';
-import type { Plan, Step } from '../plan/model.ts';
+import type { Plan, PlannedRequest } from '../plan/model.ts';
 import { type Run, stepsIn } from '../plan/plan.ts';
 import { type Hops, targetOf } from '../plan/requests.ts';
 import { stepNamesOf } from '../write/names.ts';
@@ -13,7 +13,7 @@ export interface Replay extends Run {
   /** By step, including those of a form's page. Late ones come last. */
   readonly changes: readonly (readonly Change[])[];
   /** The step that was not accepted. The later ones did not run. */
-  readonly failure?: { readonly step: Step; readonly error: string };
+  readonly failure?: { readonly step: PlannedRequest; readonly error: string };
 }
 
 /** @param flow its name in `actions` */
@@ -40,7 +40,7 @@ export async function replay(client: Client, tap: Tap, flow: string, plan: Plan,
 }
 
 /** Leaves out what came first: the page of a form, a new login, or the earlier tries of a poll. */
-function ownHops({ exchange: { method } }: Step, all: readonly Exchange[]): Hops | undefined {
+function ownHops({ exchange: { method } }: PlannedRequest, all: readonly Exchange[]): Hops | undefined {
   const isFollowed = (one: Exchange, before: Exchange | undefined): boolean =>
     one.method === 'GET' && before !== undefined && targetOf(before) === one.path;
   const start = all.findLastIndex((one, at) => one.method === method && !isFollowed(one, all[at - 1]));

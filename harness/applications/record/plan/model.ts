@@ -84,7 +84,7 @@ export interface Message {
   readonly action?: Template;
 }
 
-export interface Step extends Request {
+export interface PlannedRequest extends Request {
   readonly message: Message;
   /** The same request as a call of `form`: the path of its page, and the fields that were filled in. */
   readonly asForm: Message | undefined;
@@ -97,7 +97,7 @@ export interface Wait {
 
 export interface Plan {
   /** Those that are kept, in order. */
-  readonly steps: readonly Step[];
+  readonly steps: readonly PlannedRequest[];
   /** A slot that is not listed has its first usable choice. */
   readonly choices: ReadonlyMap<Slot, Choice>;
   readonly droppedHeaders: readonly string[];
@@ -109,7 +109,7 @@ export interface Plan {
   /** Numbers that equal a new ID, and for which no replay could tell that ID from a constant. */
   readonly undecided?: readonly Slot[];
   /** It runs once in `users.login`, after the earlier steps of its session. */
-  readonly login?: Step | undefined;
+  readonly login?: PlannedRequest | undefined;
   /** It runs once in `setup`, after all earlier steps. */
-  readonly setup?: Step | undefined;
+  readonly setup?: PlannedRequest | undefined;
 }

@@ -1,12 +1,12 @@
 /** Answers questions about a plan: what each step sends, and where each value comes from. */
 import { freshLike } from '#harness/service/actions/values';
 import { isIncidentalHeader } from './hints.ts';
-import type { Body, Choice, Message, Plan, Slot, Source, Step } from './model.ts';
+import type { Body, Choice, Message, Plan, Slot, Source, PlannedRequest } from './model.ts';
 import type { Hops } from './requests.ts';
 import { valueFrom } from './sources.ts';
 
 /** Keeps every request and header. */
-export const firstPlan = (steps: readonly Step[]): Plan => ({
+export const firstPlan = (steps: readonly PlannedRequest[]): Plan => ({
   steps,
   choices: new Map(),
   droppedHeaders: [],
@@ -20,28 +20,28 @@ export const choosing = (plan: Plan, ...changes: readonly (readonly [Slot, Choic
   choices: new Map([...plan.choices, ...changes]),
 });
 
-export const dropping = (plan: Plan, steps: readonly Step[]): Plan => ({
+export const dropping = (plan: Plan, steps: readonly PlannedRequest[]): Plan => ({
   ...plan,
   steps: plan.steps.filter((step) => !steps.includes(step)),
 });
 
-export const stepAt = ({ steps }: Plan, index: number): Step | undefined => steps.find((step) => step.index === index);
+export const stepAt = ({ steps }: Plan, index: number): PlannedRequest | undefined => steps.find((step) => step.index === index);
 
 /** The function of the config file that a step belongs to. */
 export type Section = 'setup' | 'login' | 'flow';
 
-export function sectionOf({ setup, login }: Plan, { index, session }: Step): Section {
+export function sectionOf({ setup, login }: Plan, { index, session }: PlannedRequest): Section {
   if (index <= (setup?.index ?? -1)) return 'setup';
   return index <= (login?.index ?? -1) && session === login?.session ? 'login' : 'flow';
 }
 
-export const stepsIn = (plan: Plan, section: Section): Step[] =>
+export const stepsIn = (plan: Plan, section: Section): PlannedRequest[] =>
   plan.steps.filter((step) => sectionOf(plan, step) === section);
 
-export const isForm = (plan: Plan, step: Step): boolean =>
+export const isForm = (plan: Plan, step: PlannedRequest): boolean =>
   step.asForm !== undefined && !plan.rawForms.includes(step.index);
 
-export function messageOf(plan: Plan, step: Step): Message {
+export function messageOf(plan: Plan, step: PlannedRequest): Message {
   const message = (isForm(plan, step) && step.asForm) || step.message;
   const isDropped = (name: string): boolean =>
     plan.droppedHeaders.includes(name) && isIncidentalHeader(name, step.headers[name] ?? '');

@@ -73,7 +73,7 @@ export function valueFrom({ part, path, cut }: Source, hops: Hops, nameOf: (slot
   return cut.isEncoded ? converted(decodeURIComponent, value) : value;
 }
 
-export interface Search extends Position {
+export interface SourceQuery extends Position {
   readonly text: string;
   readonly request: Request;
   readonly earlier: readonly Request[];
@@ -96,7 +96,7 @@ export const nounFor = ({ field }: Position, { exchange }: Request): string | un
   nounOf(field) ?? nounOf(routeOf(exchange));
 
 /** The likeliest first. */
-export function candidatesFor(search: Search): Candidate[] {
+export function candidatesFor(search: SourceQuery): Candidate[] {
   const { text, field, earlier } = search;
   const isDistinct = looksGenerated(text) || (isTokenName(field) && text.length >= 4);
   const found = earlier.toReversed().flatMap((producer, back) => {
@@ -117,7 +117,7 @@ export function candidatesFor(search: Search): Candidate[] {
 
 const isUrl = ({ part, path }: Piece): boolean => part === 'url' || (part === 'header' && path[0] === 'location');
 
-function candidatesIn(piece: Piece, producer: Request, search: Search): Candidate[] {
+function candidatesIn(piece: Piece, producer: Request, search: SourceQuery): Candidate[] {
   const { part, path: keys, value, plain } = piece;
   const { text, field, request, names } = search;
   const cuts = value === text ? [undefined] : cutsFor(text, plain, names, field);
@@ -189,7 +189,7 @@ function selectorsFor(keys: readonly string[], json: unknown, names: readonly Sl
 }
 
 /** Sorts like its criteria, of which the first counts most. */
-function rankOf({ source, producer, isId }: Candidate, { text, request }: Search, maker: Request | undefined): string {
+function rankOf({ source, producer, isId }: Candidate, { text, request }: SourceQuery, maker: Request | undefined): string {
   const { part, path, cut, hasSameName } = source;
   const isInPage = cut !== undefined && part !== 'url' && part !== 'header';
   const isByPosition = path.some((selector) => typeof selector === 'number');

@@ -1,7 +1,7 @@
 /** Splits a recording into independent flows by the values that pass between its requests, and merges flows of equal shape. */
 import { groupBy, groupsOf } from '#harness/core/util/groups';
 import { isIdName, isIncidentalHeader, looksGenerated, operationOf, routeOf } from './hints.ts';
-import type { Body, Plan, Slot, Step } from './model.ts';
+import type { Body, Plan, Slot, PlannedRequest } from './model.ts';
 import { decisionFor, firstPlan, isUsable, messageOf, slotsOf } from './plan.ts';
 import { isFromBrowser, type Request } from './requests.ts';
 import { stepsFor } from './steps.ts';
@@ -22,16 +22,16 @@ const writesPerTask = 12;
 /** How many requests back a number such as that in `reviewers: [1]` may have been given out as an ID. */
 const maxIdAge = 20;
 
-type Needs = ReadonlyMap<Step, readonly Step[]>;
+type Needs = ReadonlyMap<PlannedRequest, readonly PlannedRequest[]>;
 
-const writesIn = (steps: readonly Step[]): Step[] => steps.filter(({ isWrite }) => isWrite);
-const inOrder = (steps: Iterable<Step>): Step[] => [...new Set(steps)].sort((a, b) => a.index - b.index);
+const writesIn = (steps: readonly PlannedRequest[]): PlannedRequest[] => steps.filter(({ isWrite }) => isWrite);
+const inOrder = (steps: Iterable<PlannedRequest>): PlannedRequest[] => [...new Set(steps)].sort((a, b) => a.index - b.index);
 
 export function tasksIn(requests: readonly Request[]): Task[] {
   const steps = stepsFor(requests);
   const plan = { ...firstPlan(steps), droppedHeaders: ['referer'] };
   const needs = needsIn(plan);
-  function withFixtures(group: readonly Step[]): Step[] {
+  function withFixtures(group: readonly PlannedRequest[]): PlannedRequest[] {
     const all = new Set(group);
     for (const step of all) for (const needed of needs.get(step) ?? []) all.add(needed);
     return inOrder(all);
@@ -54,11 +54,11 @@ function needsIn(plan: Plan): Needs {
   const { steps } = plan;
   const byIndex = new Map(steps.map((step) => [step.index, step]));
   /** By the slot that first had a name. Two tests may each create something of the same name. */
-  const makers = new Map<Slot, Step>();
-  function producerOf(slot: Slot, step: Step): Step | undefined {
+  const makers = new Map<Slot, PlannedRequest>();
+  function producerOf(slot: Slot, step: PlannedRequest): PlannedRequest | undefined {
     const { origin, choice } = decisionFor(plan, slot);
     if (choice.kind === 'taken') return byIndex.get(choice.source.step);
-    const first = byIndex.get(origin.step) as Step;
+    const first = byIndex.get(origin.step) as PlannedRequest;
     if (choice.kind === 'fresh') {
       const isMadeAgain =
         slot.part === 'body' && slot.field === origin.field && routeOf(step.exchange) === routeOf(first.exchange);
@@ -77,7 +77,7 @@ function needsIn(plan: Plan): Needs {
       ({ isWrite, index }) => isWrite && step.index - index < maxIdAge && writesIn(steps).length <= writesPerTask,
     );
   }
-  function entranceOf({ session, index }: Step): Step[] {
+  function entranceOf({ session, index }: PlannedRequest): PlannedRequest[] {
     const earlier = steps.filter((one) => session !== undefined && one.session === session && one.index < index);
     return [...earlier.slice(0, 1), ...earlier.filter(({ exchange }) => /pass|pwd/i.test(exchange.body)).slice(-1)];
   }
@@ -90,7 +90,7 @@ function needsIn(plan: Plan): Needs {
 }
 
 /** Takes more and more of the first writes for shared fixtures, until the rest falls apart. */
-function split(steps: readonly Step[], needs: Needs): (readonly Step[])[] {
+function split(steps: readonly PlannedRequest[], needs: Needs): (readonly PlannedRequest[])[] {
   const writes = writesIn(steps);
   const isLarge = writes.length > writesPerTask;
   // A person's pages depend on each other through the session, as a checkout does on the cart.
@@ -101,23 +101,23 @@ function split(steps: readonly Step[], needs: Needs): (readonly Step[])[] {
       steps.filter(({ index }) => index >= first.index),
       needs,
     );
-    const isTest = (group: readonly Step[]): boolean =>
+    const isTest = (group: readonly PlannedRequest[]): boolean =>
       writesIn(group).length > 1 ||
       (writesIn(group).length === 1 && (isLarge ? !isBrowser : fixtures === 0 && group.length > 1));
     const tests = groups.filter(isTest);
     if (tests.length < 2) continue;
     const rest = groups.filter((group) => !isTest(group)).sort(([a], [b]) => (a?.index ?? 0) - (b?.index ?? 0));
-    for (const loose of rest) neighbourOf(loose[0] as Step, tests)?.push(...loose);
+    for (const loose of rest) neighbourOf(loose[0] as PlannedRequest, tests)?.push(...loose);
     return tests.flatMap((test) => (writesIn(test).length > writesPerTask ? split(inOrder(test), needs) : [test]));
   }
   return [steps];
 }
 
 /** A read that needs nothing, such as a catalogue, connects nothing: each test that uses it gets a copy. */
-function connected(steps: readonly Step[], needs: Needs): Step[][] {
-  const parents = new Map<Step, Step>();
-  const rootOf = (step: Step): Step => (parents.get(step) === step ? step : rootOf(parents.get(step) as Step));
-  const general: Step[][] = [];
+function connected(steps: readonly PlannedRequest[], needs: Needs): PlannedRequest[][] {
+  const parents = new Map<PlannedRequest, PlannedRequest>();
+  const rootOf = (step: PlannedRequest): PlannedRequest => (parents.get(step) === step ? step : rootOf(parents.get(step) as PlannedRequest));
+  const general: PlannedRequest[][] = [];
   for (const step of steps) {
     const needed = (needs.get(step) ?? []).filter((one) => parents.has(one));
     const isShowingWork =
@@ -131,7 +131,7 @@ function connected(steps: readonly Step[], needs: Needs): Step[][] {
 }
 
 /** The only test with this session, or else the one that was running. */
-function neighbourOf({ index, session }: Step, tests: readonly Step[][]): Step[] | undefined {
+function neighbourOf({ index, session }: PlannedRequest, tests: readonly PlannedRequest[][]): PlannedRequest[] | undefined {
   const sharing = tests.filter((test) => session !== undefined && test.some((step) => step.session === session));
   if (sharing.length === 1 && (sharing[0]?.[0]?.index ?? 0) < index) return sharing[0];
   const previous = inOrder(tests.flat()).findLast((step) => step.index < index);
@@ -139,7 +139,7 @@ function neighbourOf({ index, session }: Step, tests: readonly Step[][]): Step[]
 }
 
 /** The routes and fields of the writes, and the words that may select a behaviour, such as `state: 'closed'`. */
-function shapeOf(plan: Plan, flow: readonly Step[]): string {
+function shapeOf(plan: Plan, flow: readonly PlannedRequest[]): string {
   function shape(body: Body): unknown {
     if (body.kind === 'list') return body.items.map(shape);
     if (body.kind === 'object') return body.entries.flat().map(shape);

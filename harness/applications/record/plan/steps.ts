@@ -5,7 +5,7 @@ import { withoutQuery } from '../capture/exchange.ts';
 import { Upload } from './content.ts';
 import type { FilledForm } from './forms.ts';
 import { basicUser, isIdName, isIncidentalHeader, isPasswordName } from './hints.ts';
-import type { Body, Message, Position, Slot, Step, Template } from './model.ts';
+import type { Body, Message, Position, Slot, PlannedRequest, Template } from './model.ts';
 import { slotsIn } from './plan.ts';
 import type { Request } from './requests.ts';
 import { Slots } from './slots.ts';
@@ -24,12 +24,12 @@ const headerOfForm = /^(accept|origin|x-requested-with|content-type)$|csrf/;
 /** The `Bearer ` of `Bearer abc123`. */
 const authScheme = /^[a-z]+ (?=\S+$)/i;
 
-export function stepsFor(requests: readonly Request[]): Step[] {
+export function stepsFor(requests: readonly Request[]): PlannedRequest[] {
   const slots = new Slots(requests);
   return requests.map((request) => stepFor(request, slots));
 }
 
-function stepFor(request: Request, slots: Slots): Step {
+function stepFor(request: Request, slots: Slots): PlannedRequest {
   const { exchange, content, form } = request;
   const partsOf = (text: string, part: Position['part'], field: string, as = request): Template['parts'] =>
     slots.partsOf(text, { part, field }, as);

@@ -11,7 +11,7 @@ import {
   isVersionName,
   looksGenerated,
 } from '../plan/hints.ts';
-import type { Choice, Plan, Slot, Step } from '../plan/model.ts';
+import type { Choice, Plan, Slot, PlannedRequest } from '../plan/model.ts';
 import { choosing, decisionFor, dropping, sectionOf, slotsOf, stepAt, valueIn } from '../plan/plan.ts';
 import { cookiesSetBy } from '../plan/sessions.ts';
 import { type Switch, switchesFor } from './moves.ts';
@@ -164,7 +164,7 @@ export class Refinement {
     const links = plan.steps.filter((step) => mayWriteUnseen(this.best, step));
     const results = resultReads({ ...this.best, plan: dropping(plan, links) });
     // The latest go first, and a step stays as long as another takes a value from it.
-    const drop = (base: Plan, some: readonly Step[]): Plan =>
+    const drop = (base: Plan, some: readonly PlannedRequest[]): Plan =>
       dropping(
         base,
         spareSteps(
@@ -173,7 +173,7 @@ export class Refinement {
         ),
       );
     const needed = await this.#without(spareSteps(this.best, [...results, ...links]).reverse(), drop);
-    const writes = (step: Step): boolean =>
+    const writes = (step: PlannedRequest): boolean =>
       ownEffectsOf(step, renames).length > 0 || step.hops.flatMap(cookiesSetBy).length === 0;
     // A cache or a counter of views is no reason to lose a read that shows the result.
     const acting = results.filter(
@@ -226,7 +226,7 @@ function incidentalHeadersOf({ steps }: Plan): string[] {
 /** For a flow that could not be repaired. Nothing can be tried on it, so it loses what usually goes, and stays readable. */
 export function shortened(trial: Trial): Trial {
   const lean = { ...trial, plan: { ...trial.plan, droppedHeaders: incidentalHeadersOf(trial.plan) } };
-  const mayMatter = (step: Step): boolean =>
+  const mayMatter = (step: PlannedRequest): boolean =>
     step.hops.length > 1 || step.index === step.session || step === trial.errors[0]?.step;
   return {
     ...lean,

@@ -6,13 +6,13 @@ import { isAddressed } from '../check/differences.ts';
 import { changesOf } from '../check/effects.ts';
 import { renamesIn } from '../check/renames.ts';
 import type { Trial } from '../check/trial.ts';
-import type { Step } from '../plan/model.ts';
+import type { PlannedRequest } from '../plan/model.ts';
 import { sourcesOf, stepsIn } from '../plan/plan.ts';
 import { isFromBrowser, lastOf } from '../plan/requests.ts';
 import { cookiesSetBy } from '../plan/sessions.ts';
 
 /** Reads, and the writes that a page seems to send by itself, unless another step takes a value from them. */
-export function spareSteps({ plan }: Trial, kept: readonly Step[] = []): Step[] {
+export function spareSteps({ plan }: Trial, kept: readonly PlannedRequest[] = []): PlannedRequest[] {
   const needed = new Set<number>();
   // A step can only need an earlier one, so one pass from the end finds all.
   return plan.steps
@@ -32,7 +32,7 @@ export function spareSteps({ plan }: Trial, kept: readonly Step[] = []): Step[] 
 }
 
 /** A write may change what no answer and no observed store shows, such as a file. So any other write stays. */
-function seemsAutomatic(step: Step): boolean {
+function seemsAutomatic(step: PlannedRequest): boolean {
   const { headers, path, body } = step.exchange;
   const isNamed =
     /(\/|action=)(ping|heartbeat|keep-?alive|poll|telemetry|analytics|metrics|collect|beacon|socket\.io)\b/i.test(
@@ -44,7 +44,7 @@ function seemsAutomatic(step: Step): boolean {
 }
 
 /** It takes the session's cookie away or is named like that, and nothing is done in that session afterwards. */
-export function isLogout(step: Step, all: readonly Step[]): boolean {
+export function isLogout(step: PlannedRequest, all: readonly PlannedRequest[]): boolean {
   const { exchange, session, index } = step;
   const isLast = !all.some((one) => one.session === session && one.index > index && one.isWrite);
   const clearsCookie = cookiesSetBy(exchange).some(
@@ -57,7 +57,7 @@ export function isLogout(step: Step, all: readonly Step[]): boolean {
   );
 }
 
-export function showsTask({ plan, replay }: Trial, step: Step): boolean {
+export function showsTask({ plan, replay }: Trial, step: PlannedRequest): boolean {
   const renames = renamesIn(plan, replay);
   const isAfterWrite = stepsIn(plan, 'flow').some(({ isWrite, index }) => isWrite && index < step.index);
   const isInNewSession =
@@ -71,7 +71,7 @@ export function showsTask({ plan, replay }: Trial, step: Step): boolean {
 const maxResults = 4;
 
 /** The last reads that show what the flow has made. */
-export function resultReads(trial: Trial): Step[] {
+export function resultReads(trial: Trial): PlannedRequest[] {
   const { plan, replay } = trial;
   const renames = renamesIn(plan, replay);
   const steps = stepsIn(plan, 'flow');
@@ -93,7 +93,7 @@ export function resultReads(trial: Trial): Step[] {
     ).values(),
   ];
   // Only `/orders` shows a second order beside `/orders/7`.
-  const isCollection = ({ exchange }: Step): boolean =>
+  const isCollection = ({ exchange }: PlannedRequest): boolean =>
     !isHtml(exchange) &&
     steps.some(
       (other) =>
@@ -110,7 +110,7 @@ export function resultReads(trial: Trial): Step[] {
 }
 
 /** A link such as `/reports/7/approve`. If no store is observed and nothing is read afterwards, no replay could miss it. */
-export function mayWriteUnseen({ plan, replay }: Trial, step: Step): boolean {
+export function mayWriteUnseen({ plan, replay }: Trial, step: PlannedRequest): boolean {
   const { exchange, isWrite } = step;
   const isLink = [302, 303].includes(exchange.status) || /token|nonce/i.test(exchange.path);
   const mayHaveWritten = exchange.changes === undefined || changesOf(step).length > 0;

@@ -1,21 +1,21 @@
 /** The plans that a repair starts from. They differ in what runs only once: the login of an existing account, and its creation. */
 import { isPasswordName, suggestsLogin } from '../plan/hints.ts';
-import type { Plan, Step } from '../plan/model.ts';
+import type { Plan, PlannedRequest } from '../plan/model.ts';
 import { decisionFor, dropping, firstPlan, sectionOf, slotsIn, stepsIn } from '../plan/plan.ts';
 import { isLogout } from './spare.ts';
 
-const passwordsOf = ({ message }: Step): string[] =>
+const passwordsOf = ({ message }: PlannedRequest): string[] =>
   slotsIn(message.body)
     .filter(({ field }) => isPasswordName(field))
     .map(({ recorded }) => recorded);
 
-const hasPassword = (step: Step): boolean => step.isWrite && passwordsOf(step).length > 0;
+const hasPassword = (step: PlannedRequest): boolean => step.isWrite && passwordsOf(step).length > 0;
 
 /** The fields that were typed, without the hidden ones. */
-const accountOf = ({ form, content }: Step): string => JSON.stringify(form?.changed ?? content.value);
+const accountOf = ({ form, content }: PlannedRequest): string => JSON.stringify(form?.changed ?? content.value);
 
 /** The likeliest first. @param others the finished plans of the same config file, which has one login and one `setup` */
-export function startsFor(steps: readonly Step[], others: readonly Plan[]): Plan[] {
+export function startsFor(steps: readonly PlannedRequest[], others: readonly Plan[]): Plan[] {
   const plain = firstPlan(steps);
   const withLogin = (plan: Plan): Plan[] => {
     const login = loginIn(plan);
@@ -49,7 +49,7 @@ export function isOnlyLogin(plan: Plan): boolean {
 }
 
 /** The first request with a password that needs nothing from the flow, and that later requests depend on. */
-function loginIn(plan: Plan): Step | undefined {
+function loginIn(plan: Plan): PlannedRequest | undefined {
   const steps = stepsIn(plan, 'flow');
   const hasSessions = steps.some(({ session }) => session !== undefined);
   return steps.find((step) => {

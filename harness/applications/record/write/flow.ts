@@ -1,7 +1,7 @@
 /** Writes a plan as code: its steps, and its parts of `users.login` and `setup`. */
 import { isSecretName } from '#harness/core/secrets/classify';
 import { isIdName, isTokenName, looksGenerated, singular } from '../plan/hints.ts';
-import type { Plan, Slot, Source, Step, Template } from '../plan/model.ts';
+import type { Plan, Slot, Source, PlannedRequest, Template } from '../plan/model.ts';
 import { decisionFor, messageOf, sectionOf, slotsIn, slotsOf, stepAt, stepsIn } from '../plan/plan.ts';
 import { answerOf } from '../plan/sources.ts';
 import { access, Code, code, identifier, indented, keyOf, type Part, sourceOf, usesOf, type Value } from './code.ts';
@@ -55,7 +55,7 @@ export class FlowWriter {
 
   /** The function for `users.login` or `setup`. */
   once(section: 'login' | 'setup'): Code {
-    const last = this.#plan[section] as Step;
+    const last = this.#plan[section] as PlannedRequest;
     const token = section === 'login' ? tokenHeaderOf(this.#plan) : undefined;
     const { take, call } = this.#sendingOf(last);
     const result: Record<string, Value> = {};
@@ -79,12 +79,12 @@ export class FlowWriter {
     return functionOf(all, width - 2, 'login: ,'.length);
   }
 
-  headersOf(step: Step): Readonly<Record<string, Part>> {
+  headersOf(step: PlannedRequest): Readonly<Record<string, Part>> {
     const own = ownHeadersOf(this.#plan, step).filter(([name]) => !this.#shared.headers.includes(name));
     return Object.fromEntries(own.map(([name, value]) => [name, textCode(value, this.#scopeOf(step))]));
   }
 
-  #statementsOf(step: Step): Statement[] {
+  #statementsOf(step: PlannedRequest): Statement[] {
     const sending = this.#sendingOf(step);
     const wait = this.#plan.waits.get(step.index);
     const fields = this.#outputsOf(step)
@@ -106,23 +106,23 @@ export class FlowWriter {
   }
 
   /** A JSON object stays in the result, because it shows what a client can see. Of a page, only the values stay. */
-  #resultOf(step: Step, fields: readonly (readonly [string, Code])[]): Value {
+  #resultOf(step: PlannedRequest, fields: readonly (readonly [string, Code])[]): Value {
     if (!this.#keepsBody(step)) return Object.fromEntries(fields);
     const items = fields.map(([field, { source }]) => `${keyOf(field)}: ${source}`);
     return new Code(`{ ...answer, ${items.join(', ')} }`, usesOf(fields));
   }
 
-  #keepsBody(step: Step): boolean {
+  #keepsBody(step: PlannedRequest): boolean {
     const { json } = answerOf(step.hops);
     const isPlainList = this.#outputsOf(step).every(({ source }) => source.part === 'json' && !source.cut);
     return json !== undefined && !this.#plan.waits.has(step.index) && (!Array.isArray(json) || isPlainList);
   }
 
   #isInBody({ step, part, cut }: Source): boolean {
-    return part === 'json' && cut === undefined && this.#keepsBody(stepAt(this.#plan, step) as Step);
+    return part === 'json' && cut === undefined && this.#keepsBody(stepAt(this.#plan, step) as PlannedRequest);
   }
 
-  #outputsOf(step: Step): Output[] {
+  #outputsOf(step: PlannedRequest): Output[] {
     const section = sectionOf(this.#plan, step);
     const isShared = section !== 'flow' && step === this.#plan[section];
     const uses = isShared
@@ -138,7 +138,7 @@ export class FlowWriter {
     return [...outputs.values()];
   }
 
-  #sendingOf(step: Step): Sending {
+  #sendingOf(step: PlannedRequest): Sending {
     const plan = this.#plan;
     const section = sectionOf(plan, step);
     const token = step === plan.login ? tokenHeaderOf(plan)?.source : undefined;
@@ -151,10 +151,10 @@ export class FlowWriter {
     );
   }
 
-  #scopeOf(step: Step): Scope {
+  #scopeOf(step: PlannedRequest): Scope {
     const { variables, store } = this.#shared;
     const refer: Scope['refer'] = (source) => {
-      const producer = stepAt(this.#plan, source.step) as Step;
+      const producer = stepAt(this.#plan, source.step) as PlannedRequest;
       const section = sectionOf(this.#plan, producer);
       const type =
         source.cut || source.path.every((selector) => typeof selector === 'string') ? source.type : undefined;
@@ -172,7 +172,7 @@ export class FlowWriter {
   }
 
   /** A flow with one person needs no name for that person. */
-  #visitorOf(step: Step): string {
+  #visitorOf(step: PlannedRequest): string {
     const { login } = this.#plan;
     if (sectionOf(this.#plan, step) !== 'flow' || step.exchange.to !== undefined) return '';
     const steps = stepsIn(this.#plan, 'flow').filter(({ exchange }) => exchange.to === undefined);
@@ -207,7 +207,7 @@ function tokenHeaderOf(
   return undefined;
 }
 
-function ownHeadersOf(plan: Plan, step: Step): [string, Template][] {
+function ownHeadersOf(plan: Plan, step: PlannedRequest): [string, Template][] {
   const token = step.session === plan.login?.session ? tokenHeaderOf(plan) : undefined;
   return Object.entries(messageOf(plan, step).headers).filter(
     ([name, value]) => name !== token?.name || !slotsIn(value).some((slot) => sourceFor(plan, slot) === token.source),
@@ -215,7 +215,7 @@ function ownHeadersOf(plan: Plan, step: Step): [string, Template][] {
 }
 
 /** The slots that take a value from a step. */
-function usesIn(plan: Plan, producer: Step | undefined): { readonly slot: Slot; readonly source: Source }[] {
+function usesIn(plan: Plan, producer: PlannedRequest | undefined): { readonly slot: Slot; readonly source: Source }[] {
   return plan.steps.flatMap((step) => {
     const sent = (slot: Slot): boolean =>
       slot.part !== 'header' || ownHeadersOf(plan, step).some(([, value]) => slotsIn(value).includes(slot));

@@ -2,7 +2,7 @@
 import { leavesOf } from '#harness/service/json';
 import { withoutQuery } from '../capture/exchange.ts';
 import { operationOf, singular } from '../plan/hints.ts';
-import type { Plan, Step } from '../plan/model.ts';
+import type { Plan, PlannedRequest } from '../plan/model.ts';
 import { decisionFor, sectionOf, slotsIn, stepsIn } from '../plan/plan.ts';
 
 export const camelCase = (text: string): string =>
@@ -20,7 +20,7 @@ export function unique(name: string, taken: readonly string[], separator = ''): 
 /** By the index of the step. The steps of the flow and its writes get the names without a number. */
 export function stepNamesOf(plan: Plan): ReadonlyMap<number, string> {
   const names = new Map<number, string>();
-  const rankOf = (step: Step): number => (sectionOf(plan, step) === 'flow' ? 0 : 2) + Number(!step.isWrite);
+  const rankOf = (step: PlannedRequest): number => (sectionOf(plan, step) === 'flow' ? 0 : 2) + Number(!step.isWrite);
   for (const step of plan.steps.toSorted((a, b) => rankOf(a) - rankOf(b))) {
     const name = nameOf(plan, step);
     const taken = ['then', 'constructor', ...names.values()];
@@ -38,10 +38,10 @@ export function flowNameOf(plan: Plan): string {
   return words.slice(0, 2).join('-').toLowerCase();
 }
 
-const nameOf = (plan: Plan, step: Step): string =>
+const nameOf = (plan: Plan, step: PlannedRequest): string =>
   camelCase(operationOf(step.exchange) ?? wordsFor(plan, step)).slice(0, 40) || 'request';
 
-function wordsFor(plan: Plan, { exchange, isWrite, content, message }: Step): string {
+function wordsFor(plan: Plan, { exchange, isWrite, content, message }: PlannedRequest): string {
   const { method, path, status } = exchange;
   const values = slotsIn(message.path).filter((slot) => decisionFor(plan, slot).choice.kind !== 'constant');
   const segments = withoutQuery(path)
@@ -73,7 +73,7 @@ function wordsFor(plan: Plan, { exchange, isWrite, content, message }: Step): st
 }
 
 /** After the account that began it: `guest` for `guest-17@example.com`. */
-export function sessionNamesOf(steps: readonly Step[]): ReadonlyMap<number | undefined, string> {
+export function sessionNamesOf(steps: readonly PlannedRequest[]): ReadonlyMap<number | undefined, string> {
   const names = new Map<number | undefined, string>([[undefined, 'anonymous']]);
   for (const { session } of steps) {
     if (names.has(session)) continue;

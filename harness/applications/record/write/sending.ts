@@ -3,7 +3,7 @@
 import { isObject } from '#harness/service/json';
 import { isRedirect } from '../capture/exchange.ts';
 import { operationOf } from '../plan/hints.ts';
-import type { Message, Source, Step } from '../plan/model.ts';
+import type { Message, Source, PlannedRequest } from '../plan/model.ts';
 import { isForm, sectionOf } from '../plan/plan.ts';
 import { lastOf, successFlagOf } from '../plan/requests.ts';
 import { answerOf } from '../plan/sources.ts';
@@ -34,7 +34,7 @@ export interface Outgoing extends Omit<Message, 'headers'> {
   readonly suffix: string;
 }
 
-export function sendingOf(step: Step, outgoing: Outgoing, scope: Scope): Sending {
+export function sendingOf(step: PlannedRequest, outgoing: Outgoing, scope: Scope): Sending {
   const { to } = step.exchange;
   const receiver = scope.visitor + (to === undefined ? '' : `${sourceOf(new Call('at', to.service, to.port))}.`);
   if (isForm(scope.plan, step)) return submitting(step, outgoing, scope, receiver);
@@ -79,10 +79,10 @@ export function sendingOf(step: Step, outgoing: Outgoing, scope: Scope): Sending
 }
 
 /** A login has no `reject`. If it is refused, it gets no cookie or token, and that is reported. */
-const mayReject = (step: Step, { plan }: Scope): boolean => sectionOf(plan, step) === 'flow';
+const mayReject = (step: PlannedRequest, { plan }: Scope): boolean => sectionOf(plan, step) === 'flow';
 
 /** For refusals that have the status 200. */
-function checksOf(step: Step, answer: Code, scope: Scope): { checks: Statement[]; checked: Leaf[] } {
+function checksOf(step: PlannedRequest, answer: Code, scope: Scope): { checks: Statement[]; checked: Leaf[] } {
   const until = scope.plan.waits.get(step.index)?.until;
   if (until !== undefined) return { checks: [], checked: [{ path: until.path, type: typeof until.value }] };
   if (!mayReject(step, scope)) return { checks: [], checked: [] };
@@ -105,7 +105,7 @@ function checksOf(step: Step, answer: Code, scope: Scope): { checks: Statement[]
 }
 
 function submitting(
-  step: Step,
+  step: PlannedRequest,
   { path, body, headers, action, suffix }: Outgoing,
   scope: Scope,
   receiver: string,
@@ -128,7 +128,7 @@ function submitting(
 
 /** With `get`, `post` and their like, if one of them can send the request. */
 function shortCall(
-  step: Step,
+  step: PlannedRequest,
   outgoing: Outgoing,
   scope: Scope,
   receiver: string,
@@ -151,7 +151,7 @@ function shortCall(
   );
 }
 
-function sendCall(step: Step, outgoing: Outgoing, scope: Scope, receiver: string): Call {
+function sendCall(step: PlannedRequest, outgoing: Outgoing, scope: Scope, receiver: string): Call {
   const { exchange, content, hops } = step;
   const isJson = content.kind === 'json' || content.kind === 'graphql';
   const headers = { ...(isJson && { 'content-type': 'application/json' }), ...outgoing.headers };
@@ -164,7 +164,7 @@ function sendCall(step: Step, outgoing: Outgoing, scope: Scope, receiver: string
   });
 }
 
-function encodedBody({ content, exchange }: Step, outgoing: Outgoing, scope: Scope): Value | undefined {
+function encodedBody({ content, exchange }: PlannedRequest, outgoing: Outgoing, scope: Scope): Value | undefined {
   const body = bodyCode(outgoing.body, scope);
   if (content.kind === 'none') return undefined;
   if (content.kind === 'multipart') return new Call('multipart', body);

@@ -2,7 +2,7 @@
 
 import { relative, resolve } from 'node:path';
 import type { Machine, Program } from '../programs/machine.ts';
-import { runScript, type Step } from '../programs/script.ts';
+import { runScript, type ScriptLine } from '../programs/script.ts';
 import { imageOf } from './fs/image.ts';
 import { nameOnDisk } from './fs/tree.ts';
 import { type Launch, type NodeCommand, type NodeProgramOptions, type NodeSettings, prepareLaunch } from './options.ts';
@@ -20,12 +20,12 @@ export const nodeProgram = (options: NodeProgramOptions): Program => scriptProgr
 
 /** Runs several commands in order, as a shell would. @param substitutions see `Machine.substitute` */
 export function scriptProgram(
-  commands: readonly Step<NodeCommand>[],
+  commands: readonly ScriptLine<NodeCommand>[],
   settings: NodeSettings,
   substitutions: readonly string[] = [],
 ): Program {
   const descriptions: string[] = [];
-  const steps = commands.map((step): Step<Program['start']> => {
+  const steps = commands.map((step): ScriptLine<Program['start']> => {
     if (!('run' in step)) return step;
     const launch = prepareLaunch({ ...settings, ...step.run });
     descriptions.push(['node', relative(launch.cwd, launch.entry as string), ...launch.argv.slice(1)].join(' '));

@@ -2,7 +2,7 @@
 import type { Nanos } from '#harness/core/model/types';
 import type { Child, Machine, Program, RunningProgram } from './machine.ts';
 
-export type Step<Command> =
+export type ScriptLine<Command> =
   | { readonly print: string }
   | { readonly sleep: Nanos }
   | {
@@ -12,7 +12,7 @@ export type Step<Command> =
     };
 
 /** A signal goes to the running program, as if the shell had used `exec`, and no further step starts. */
-export function runScript(machine: Machine, steps: readonly Step<Program['start']>[]): RunningProgram {
+export function runScript(machine: Machine, steps: readonly ScriptLine<Program['start']>[]): RunningProgram {
   const [first] = steps;
   if (steps.length === 1 && first !== undefined && 'run' in first) return first.run(machine);
   let child: Child | undefined;

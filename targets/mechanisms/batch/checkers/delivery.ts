@@ -29,7 +29,7 @@ interface Run {
 }
 
 /** Something that the front end does with an item. */
-interface Step {
+interface ItemEvent {
   readonly what:
     | 'retried'
     | 'split off'
@@ -96,7 +96,7 @@ function itemProblem(item: Operation, attempts: readonly LoggedRequest[], run: R
   const [first] = attempts;
   // Other checkers decide whether an item may be rejected without an attempt.
   if (first === undefined) return completion.type === 'fail' ? undefined : 'never reached the store';
-  const response: Step = {
+  const response: ItemEvent = {
     what: ({ ok: 'acknowledged', fail: 'rejected', info: 'reported as unknown' } as const)[completion.type],
     at: departureOf(returnedAt, run.hop),
   };
@@ -127,20 +127,20 @@ function flushProblem(
   return `was in a batch of ${times.length} that was not sent when it was full or ${batchMs} ms old`;
 }
 
-function resendOf(attempt: LoggedRequest, next: LoggedRequest): Step['what'] {
+function resendOf(attempt: LoggedRequest, next: LoggedRequest): ItemEvent['what'] {
   if (nameOf(next) === nameOf(attempt)) return 'retried';
   return idsOf(next).length <= Math.ceil(idsOf(attempt).length / 2) ? 'split off' : 'sent in another batch';
 }
 
 /** What may follow an attempt. There are two possibilities if the answer was close to the timeout. */
-function stepsAfter(attempt: LoggedRequest, retries: number, { attempts, attemptMs }: Settings): Step[] {
+function stepsAfter(attempt: LoggedRequest, retries: number, { attempts, attemptMs }: Settings): ItemEvent[] {
   const { sent, answer, answered } = attempt;
   const timeout = timerAfter(sent, attemptMs);
   const undecided = retries < attempts ? 'retried' : 'reported as unknown';
   const refused = idsOf(attempt).length === 1 ? 'rejected' : 'split off';
   const decided = field(answer, 'refused') === true ? refused : 'acknowledged';
-  const afterAnswer: Step = { what: field(answer, 'outcome') === 'ok' ? decided : undecided, at: answered };
-  const afterTimeout: Step = { what: undecided, at: timeout };
+  const afterAnswer: ItemEvent = { what: field(answer, 'outcome') === 'ok' ? decided : undecided, at: answered };
+  const afterTimeout: ItemEvent = { what: undecided, at: timeout };
   return [
     ...(answered.from <= timeout.to ? [afterAnswer] : []),
     ...(answered.to >= timeout.from ? [afterTimeout] : []),

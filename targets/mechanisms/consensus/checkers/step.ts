@@ -1,11 +1,11 @@
 /** One step of a replica as the rules see it, and helpers shared by the rules. */
 import type { NodeId } from '#harness/core/model/types';
-import type { RuleContext, Step } from '../../parts/rules.ts';
+import type { RuleContext, ProtocolStep } from '../../parts/rules.ts';
 import type { Message } from '../messages.ts';
 import type { Settings } from '../settings.ts';
 import type { ReplicaState } from '../view.ts';
 
-export type RaftStep = Step<Message, ReplicaState>;
+export type RaftStep = ProtocolStep<Message, ReplicaState>;
 export type RaftContext = RuleContext<Settings>;
 export type Rule = (step: RaftStep) => void;
 

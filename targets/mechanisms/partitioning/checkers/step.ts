@@ -1,13 +1,13 @@
 /** Types and helpers that the protocol rules of partitioning share. */
 
 import type { NodeId } from '#harness/core/model/types';
-import type { RuleContext, Step } from '../../parts/rules.ts';
+import type { RuleContext, ProtocolStep } from '../../parts/rules.ts';
 import type { GossipMessage } from '../gossip.ts';
 import type { Message } from '../messages.ts';
 import { hash } from '../ring.ts';
 import type { Settings } from '../settings.ts';
 
-export type RuleStep<State = unknown> = Step<Message | GossipMessage, State>;
+export type RuleStep<State = unknown> = ProtocolStep<Message | GossipMessage, State>;
 export type Rule<State = unknown> = (step: RuleStep<State>) => void;
 
 export interface Context extends RuleContext<Settings> {

@@ -1,7 +1,7 @@
 /** Types that the protocol rules of the quorum store share. */
 
 import type { NodeId } from '#harness/core/model/types';
-import type { RuleContext, Step } from '../../parts/rules.ts';
+import type { RuleContext, ProtocolStep } from '../../parts/rules.ts';
 import type { Message } from '../messages.ts';
 import type { Settings } from '../settings.ts';
 
@@ -12,7 +12,7 @@ export interface NodeState {
   readonly sums: Readonly<Record<NodeId, number>>;
 }
 
-export type RuleStep = Step<Message, NodeState>;
+export type RuleStep = ProtocolStep<Message, NodeState>;
 export type Rule = (step: RuleStep) => void;
 
 export interface Context extends RuleContext<Settings> {

@@ -10,7 +10,7 @@ const { burst, share } = reference;
 const slack = limiters * (share - 1);
 
 /** The counts summed over one observation of every limiter. */
-interface Round {
+interface Observation {
   readonly from: Nanos;
   readonly to: Nanos;
   readonly counts: ReadonlyMap<string, Counts>;
@@ -22,8 +22,8 @@ interface Counts {
 }
 
 /** A restart resets a limiter's counters, which ends the series. */
-function roundsOf({ observations }: History): readonly Round[] {
-  const rounds: Round[] = [];
+function roundsOf({ observations }: History): readonly Observation[] {
+  const rounds: Observation[] = [];
   let seen = new Map<NodeId, { readonly at: Nanos; readonly users: Json }>();
   for (const { at, node, state } of observations) {
     const users = field(state, 'users');
@@ -48,7 +48,7 @@ function roundsOf({ observations }: History): readonly Round[] {
 const noCounts: Counts = { asked: 0, admitted: 0 };
 
 /** The increase in a user's counts between two rounds. */
-function increase(before: Round, now: Round, user: string): Counts {
+function increase(before: Observation, now: Observation, user: string): Counts {
   const [first, last] = [before.counts.get(user) ?? noCounts, now.counts.get(user) ?? noCounts];
   return { asked: last.asked - first.asked, admitted: last.admitted - first.admitted };
 }

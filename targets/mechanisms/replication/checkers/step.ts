@@ -1,12 +1,12 @@
 /** Types and helpers that the protocol rules of replication share. */
 
 import type { Nanos, NodeId } from '#harness/core/model/types';
-import type { RuleContext, Step } from '../../parts/rules.ts';
+import type { RuleContext, ProtocolStep } from '../../parts/rules.ts';
 import type { Message } from '../messages.ts';
 import type { NodeState } from '../replication.ts';
 import type { Settings } from '../settings.ts';
 
-export type RuleStep = Step<Message, NodeState>;
+export type RuleStep = ProtocolStep<Message, NodeState>;
 export type Rule = (step: RuleStep) => void;
 
 export interface Context extends RuleContext<Settings> {

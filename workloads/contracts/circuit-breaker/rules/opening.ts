@@ -10,7 +10,7 @@ import { mostCited, usualTime } from '../../parts/guarded/calls.ts';
 import { narrowerListHint, successesToClose } from '../../parts/guarded/scenario.ts';
 import { limit, type Measurement } from '../../parts/limits.ts';
 import type { Promises } from '../options.ts';
-import { callsSinceReady, citedUpTo, mayHaveWaited, type Round, resultsOf, roundsOf } from './rounds.ts';
+import { callsSinceReady, citedUpTo, mayHaveWaited, type CallGroup, resultsOf, roundsOf } from './rounds.ts';
 import {
   describeFailures,
   describeThreshold,
@@ -72,7 +72,7 @@ export interface Streak extends Omit<Measurement, 'seen'> {
 }
 
 /** One for each failed call that was alone. Calls that overlap may all be admitted before the first has failed. */
-export function streaksOf(history: History, rounds: readonly Round[], promises: Promises): Streak[] {
+export function streaksOf(history: History, rounds: readonly CallGroup[], promises: Promises): Streak[] {
   const memory = windowsRemembered.atLeast * (promises.window?.time ?? Number.POSITIVE_INFINITY);
   let first = 0;
   let value = 0;
@@ -102,7 +102,7 @@ export function streaksOf(history: History, rounds: readonly Round[], promises: 
 }
 
 /** Returns a function that counts the calls in an interval that may lower the failure rate, with those that are still remembered. */
-function successCounter(rounds: readonly Round[], { window }: Promises): (interval: Interval) => number {
+function successCounter(rounds: readonly CallGroup[], { window }: Promises): (interval: Interval) => number {
   const memory = windowsRemembered.atMost * (window?.time ?? Number.POSITIVE_INFINITY);
   const ends = rounds.filter(({ outcome }) => outcome !== 'failed').flatMap(({ calls, to }) => calls.map(() => to));
   return ({ from, to }) => countWhile(ends, (at) => at <= to) - countWhile(ends, (at) => at <= from - memory);
@@ -137,7 +137,7 @@ export function opens(promises: Promises): Checker {
 }
 
 /** Names a narrower `opensOn`, without the statuses that these calls met. */
-function hintFor(operations: readonly number[], rounds: readonly Round[], { opensOn }: Promises): string {
+function hintFor(operations: readonly number[], rounds: readonly CallGroup[], { opensOn }: Promises): string {
   const cited = rounds.flatMap(({ calls }) => calls).filter(({ index }) => operations.includes(index));
   const outcomes = cited.flatMap(({ requests }) => requests.map(({ outcome }) => outcome));
   return narrowerListHint('opensOn', opensOn, outcomes);
@@ -154,7 +154,7 @@ export const opensAtRate = (promises: Promises): Checker =>
       if (failureRate === undefined || window === undefined) return [];
       const rounds = roundsOf(history, promises);
       const successesIn = successCounter(rounds, promises);
-      const isCounted = (round: Round | undefined): boolean =>
+      const isCounted = (round: CallGroup | undefined): boolean =>
         round?.calls.length === 1 && !round.mayBeTrial && (round.outcome === 'served' || round.outcome === 'failed');
       let first = 0;
       let failed = 0;

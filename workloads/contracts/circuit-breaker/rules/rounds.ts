@@ -26,7 +26,7 @@ import type { Promises } from '../options.ts';
 import { fewestFailures, type Result } from './threshold.ts';
 
 /** One call, or several that overlap. */
-export interface Round extends Interval {
+export interface CallGroup extends Interval {
   readonly calls: readonly GuardedCall[];
   readonly requests: readonly StubExchange[];
   /** Only a call that was alone counts as `rejected` or `served`. Others may have met a limit on concurrent calls. */
@@ -67,7 +67,7 @@ export function resultsOf(call: GuardedCall, usual: Nanos, promises: Promises): 
 export const roundsOf = remembered(findRounds);
 
 /** What the rounds so far say about the circuit. */
-interface Knowledge extends Pick<Round, 'mayBeTrial' | 'mayRamp'> {
+interface Knowledge extends Pick<CallGroup, 'mayBeTrial' | 'mayRamp'> {
   /** Since it was last known to be closed. */
   readonly hasFailures: boolean;
 }
@@ -78,10 +78,10 @@ interface Successes {
   readonly followRejection: boolean;
 }
 
-function findRounds(history: History, promises: Promises): readonly Round[] {
+function findRounds(history: History, promises: Promises): readonly CallGroup[] {
   const all = callsSinceReady(history, promises);
   const usual = usualTime(all);
-  const rounds: Round[] = [];
+  const rounds: CallGroup[] = [];
   let known: Knowledge = { mayBeTrial: false, mayRamp: false, hasFailures: false };
   let successes: Successes = { count: 0, followRejection: false };
   for (const calls of overlapping(all)) {
@@ -103,7 +103,7 @@ function findRounds(history: History, promises: Promises): readonly Round[] {
   return rounds;
 }
 
-function closingBy({ count, followRejection }: Successes, promises: Promises): Round['closes'] {
+function closingBy({ count, followRejection }: Successes, promises: Promises): CallGroup['closes'] {
   const { closesAfter, window, rampsUp } = promises;
   // A window keeps its failures, unless these successes were the trials of a half-open circuit.
   if (count === closesAfter && (window === undefined || followRejection)) return 'afresh';
@@ -111,7 +111,7 @@ function closingBy({ count, followRejection }: Successes, promises: Promises): R
   return window === undefined ? 'afresh' : 'yes';
 }
 
-function knownAfter(round: Round, before: Knowledge, { rampsUp = false }: Promises): Knowledge {
+function knownAfter(round: CallGroup, before: Knowledge, { rampsUp = false }: Promises): Knowledge {
   const { outcome, calls, closes } = round;
   if (closes !== 'no') return { ...before, mayBeTrial: false, hasFailures: false };
   const mayHaveBeenRejected = outcome === 'rejected' || (outcome === 'unclear' && calls.length > 1);
@@ -124,7 +124,7 @@ function knownAfter(round: Round, before: Knowledge, { rampsUp = false }: Promis
   };
 }
 
-type Seen = Pick<Round, 'calls' | 'requests' | 'from' | 'to'>;
+type Seen = Pick<CallGroup, 'calls' | 'requests' | 'from' | 'to'>;
 
 /** Whether the circuit may have opened in one round, and been half open for a call of the next. */
 export function mayHaveWaited(history: History, earlier: Seen, later: Seen, { resetTimeout }: Promises): boolean {
@@ -157,7 +157,7 @@ function overlapping(calls: readonly GuardedCall[]): GuardedCall[][] {
   return groups.map((group) => (group.length === 1 ? group : group.map((call) => ({ ...call, isAlone: false }))));
 }
 
-function outcomeOf(calls: readonly GuardedCall[], usual: Nanos, promises: Promises): Round['outcome'] {
+function outcomeOf(calls: readonly GuardedCall[], usual: Nanos, promises: Promises): CallGroup['outcome'] {
   if (calls.every((call) => hasFailed(call, promises))) return 'failed';
   if (calls.every((call) => call.isAlone && wasRejected(call))) return 'rejected';
   const isQuick = ({ calledAt, returnedAt }: GuardedCall): boolean => returnedAt - calledAt <= usual + slowness;
@@ -176,7 +176,7 @@ function hasFailed(call: GuardedCall, { opensOn }: Promises): boolean {
 }
 
 /** The calls of the rounds that end at this position. */
-export const citedUpTo = (rounds: readonly Round[], position: number, count = mostCited): number[] =>
+export const citedUpTo = (rounds: readonly CallGroup[], position: number, count = mostCited): number[] =>
   rounds
     .slice(Math.max(0, position + 1 - count), position + 1)
     .flatMap(({ calls }) => indicesOf(calls.slice(-mostCited)));

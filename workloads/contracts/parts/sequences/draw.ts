@@ -3,7 +3,7 @@ import { milliseconds } from '#harness/core/model/define';
 import type { Nanos } from '#harness/core/model/types';
 import type { Random } from '#harness/core/util/random';
 
-export interface Step<Move> {
+export interface TimedMove<Move> {
   /** From the start of the sequence. */
   readonly at: Nanos;
   /** A call, or a fault of the dependency. */
@@ -11,7 +11,7 @@ export interface Step<Move> {
 }
 
 /** In order of time. */
-export type Sequence<Move> = readonly Step<Move>[];
+export type Sequence<Move> = readonly TimedMove<Move>[];
 
 export interface Scale {
   /** The promised times, such as a window or a lease. */
@@ -63,7 +63,7 @@ export function someOf<Item>(random: Random, items: readonly Item[]): Item[] {
 
 export function drawSequence<Move>(random: Random, scale: Scale, moveMix: Mixes<Move>): Sequence<Move> {
   const chosen = someOf(random, shapes);
-  const steps: Step<Move>[] = [];
+  const steps: TimedMove<Move>[] = [];
   // A window, a lease or a timer is most likely to have started with one of these.
   const anchors: Nanos[] = [];
   let now = 0;

@@ -7,7 +7,7 @@ import type { Anomaly, Checker } from '#harness/core/model/verdict';
 import { groupBy } from '#harness/core/util/groups';
 import type { Player, PreparedService } from './definition.ts';
 import { type Disturbance, playCrowd, playPause } from './disturbance.ts';
-import type { Sequence, Step } from './draw.ts';
+import type { Sequence, TimedMove } from './draw.ts';
 import { only, type Part } from './part.ts';
 
 /** One execution of a sequence. */
@@ -18,7 +18,7 @@ export interface Play<Move> {
   readonly part: Part;
   /** The time of its first step. */
   readonly startedAt: Nanos;
-  readonly sent: ReadonlyMap<Step<Move>, readonly Operation[]>;
+  readonly sent: ReadonlyMap<TimedMove<Move>, readonly Operation[]>;
   readonly problems: readonly Problem[];
 }
 
@@ -41,7 +41,7 @@ export type PlayRound<Move> = (
 const laneOffset = milliseconds(43);
 
 /** What the sequences of a round share. */
-interface Round<Move> {
+interface SharedRound<Move> {
   readonly disturbance: Disturbance | undefined;
   readonly players: Player<Move>[];
   /** Starts with the first sequence, and resolves when the disturbance is over. */
@@ -55,7 +55,7 @@ export function createRounds<Move>(
   newKey: () => string,
 ): PlayRound<Move> {
   const { now, sleep, soFar } = controls;
-  const disturb = (disturbance: Disturbance, { players }: Round<Move>): Promise<void> =>
+  const disturb = (disturbance: Disturbance, { players }: SharedRound<Move>): Promise<void> =>
     disturbance.kind === 'pause'
       ? playPause(controls, disturbance, players)
       : playCrowd(controls, disturbance, service, newKey);
@@ -63,7 +63,7 @@ export function createRounds<Move>(
   async function play(
     sequence: Sequence<Move>,
     lane: number,
-    round: Round<Move>,
+    round: SharedRound<Move>,
   ): Promise<Omit<Play<Move>, 'problems'>> {
     const { disturbance } = round;
     // A disturbance must meet a sequence at the same step in every lane.
@@ -76,8 +76,8 @@ export function createRounds<Move>(
       return key;
     });
     const startedAt = now();
-    const sent = new Map<Step<Move>, readonly Operation[]>();
-    async function playStep(step: Step<Move>): Promise<void> {
+    const sent = new Map<TimedMove<Move>, readonly Operation[]>();
+    async function playStep(step: TimedMove<Move>): Promise<void> {
       const operations = await player.play(step.move);
       if (operations !== 'skipped') sent.set(step, operations);
     }
@@ -113,7 +113,7 @@ export function createRounds<Move>(
   }
 
   return async (sequences, disturbance) => {
-    const round: Round<Move> = { disturbance, players: [] };
+    const round: SharedRound<Move> = { disturbance, players: [] };
     // Checking blocks the timers of the other sequences, so it waits for all of them.
     const plays = await Promise.all(sequences.map((sequence, lane) => play(sequence, lane, round)));
     return plays.map((one) => ({ ...one, problems: problemsIn(one.part) }));

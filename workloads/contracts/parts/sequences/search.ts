@@ -25,7 +25,7 @@ const maxCopies = 3;
 /** If more of the sequences are left out of the verdict, a pass says too little. */
 const maxUnconfirmedShare = 0.5;
 
-interface Search<Move> {
+interface SequenceSearch<Move> {
   readonly controls: StepControls;
   readonly sequences: Sequences<Move>;
   readonly lanes: number;
@@ -50,7 +50,7 @@ export async function searchSequences<Move>(
   const newKey = createNames('key');
   const service = await sequences.prepare(controls, newKey);
   const playRound = createRounds(controls, service, model, newKey);
-  const search: Search<Move> = { controls, sequences, lanes: service.lanes, playRound, failures: new Map() };
+  const search: SequenceSearch<Move> = { controls, sequences, lanes: service.lanes, playRound, failures: new Map() };
   const draws = { ...extent, controls, sequences, service, random: controls.random.split('sequences') };
   const counts = { played: 0, unconfirmed: 0 };
   // A failure does not end these rounds, or a known one would hide all others.
@@ -96,7 +96,7 @@ export async function searchSequences<Move>(
  * 3. What did not recur is noted, so that its rule leaves that sequence out of the final verdict.
  * 4. Anything else stays in the history, and makes the result inconclusive.
  */
-async function examine<Move>(search: Search<Move>, round: readonly Play<Move>[]): Promise<Play<Move>[]> {
+async function examine<Move>(search: SequenceSearch<Move>, round: readonly Play<Move>[]): Promise<Play<Move>[]> {
   const { controls, sequences, failures } = search;
   const wasPaused = round.some(({ disturbance }) => disturbance?.kind === 'pause');
   const doubted = [...sequences.timingAnomalies];
@@ -137,7 +137,7 @@ async function examine<Move>(search: Search<Move>, round: readonly Play<Move>[])
 }
 
 /** The shortest sequence comes first. What the rest of the history explains is no problem. */
-function newSuspectsIn<Move>(plays: readonly Play<Move>[], { controls, failures }: Search<Move>): Suspect<Move>[] {
+function newSuspectsIn<Move>(plays: readonly Play<Move>[], { controls, failures }: SequenceSearch<Move>): Suspect<Move>[] {
   const suspects = plays
     .toSorted((a, b) => a.sequence.length - b.sequence.length)
     .flatMap((play) => oneOfEachKind(play.problems.map((problem) => ({ play, problem }))))
@@ -154,7 +154,7 @@ function newSuspectsIn<Move>(plays: readonly Play<Move>[], { controls, failures 
 }
 
 /** Whether the run fails even with `knownFailures`. */
-function hasNewFailure<Move>({ controls, failures }: Search<Move>): boolean {
+function hasNewFailure<Move>({ controls, failures }: SequenceSearch<Move>): boolean {
   const known = controls.soFar().header.changed?.known;
   return [...failures.values()].some(({ problem: { anomaly } }) => anomaly === undefined || !isKnown(anomaly, known));
 }
@@ -173,7 +173,7 @@ interface Repetition<Move> {
 
 /** Plays the sequences with one kind of problem again, without the others, whose load may have been the cause. */
 async function repeat<Move>(
-  { controls, playRound, lanes }: Search<Move>,
+  { controls, playRound, lanes }: SequenceSearch<Move>,
   [{ play, problem }, ...others]: readonly [Suspect<Move>, ...Suspect<Move>[]],
 ): Promise<Repetition<Move>> {
   const again = drawsSituations(controls) ? [play, ...others.map((other) => other.play)] : [play];
@@ -197,7 +197,7 @@ async function repeat<Move>(
   return { recurs, isSettled: !recurs && !isOpen, repeats };
 }
 
-async function shrinkFailures<Move>(search: Search<Move>, scale: Scale): Promise<void> {
+async function shrinkFailures<Move>(search: SequenceSearch<Move>, scale: Scale): Promise<void> {
   const budget = shrinkingBudget(search.controls, search.lanes, scale);
   for (const { play, problem } of search.failures.values()) {
     const smallest = await shrink(play, problem, { ...search, budget });
@@ -207,7 +207,7 @@ async function shrinkFailures<Move>(search: Search<Move>, scale: Scale): Promise
   }
 }
 
-function report<Move>({ controls, sequences }: Search<Move>, { play, problem }: Suspect<Move>, title: string): void {
+function report<Move>({ controls, sequences }: SequenceSearch<Move>, { play, problem }: Suspect<Move>, title: string): void {
   const reproduction = [title, ...linesOf(play.sequence, sequences.describe)];
   if (play.disturbance !== undefined) reproduction.push(describeDisturbance(play.disturbance));
   const pauses = injected(controls.soFar(), 'pause').filter(({ from }) => from < play.part.from);

@@ -2,7 +2,7 @@
 import { counted, formatDuration } from '#harness/core/measure/format';
 import { seconds } from '#harness/core/model/define';
 import type { StepControls } from '#harness/core/model/steps';
-import type { Scale, Sequence, Step } from './draw.ts';
+import type { Scale, Sequence, TimedMove } from './draw.ts';
 import { type Play, type PlayRound, type Problem, problemLike } from './play.ts';
 import { drawsSituations } from './rounds.ts';
 
@@ -92,8 +92,8 @@ function candidatesOf<Move>(play: Play<Move>, problem: Problem): Sequence<Move>[
   const { sequence, sent, startedAt } = play;
   const { operations = [], at: end = play.part.to } = problemLike(problem, play)?.anomaly ?? {};
   const proof = new Set(operations);
-  const isCited = (step: Step<Move>): boolean => (sent.get(step) ?? []).some(({ index }) => proof.has(index));
-  const isFault = (step: Step<Move>): boolean => sent.get(step)?.length === 0;
+  const isCited = (step: TimedMove<Move>): boolean => (sent.get(step) ?? []).some(({ index }) => proof.has(index));
+  const isFault = (step: TimedMove<Move>): boolean => sent.get(step)?.length === 0;
   const upToFailure = sequence.filter((step) => isCited(step) || startedAt + step.at <= end);
   const guesses = [
     upToFailure.filter(isCited),

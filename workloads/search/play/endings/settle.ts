@@ -6,7 +6,7 @@ import { runsWith } from '#harness/core/model/revision';
 import type { Nanos, NodeId } from '#harness/core/model/types';
 import { type Unsettled, unsettledNote } from '../../unsettled.ts';
 import { despiteBackoff } from '../backoff.ts';
-import { presentNodes, type RoundState, removedNodes, type Search, without } from '../state.ts';
+import { presentNodes, type RoundState, removedNodes, type PlayState, without } from '../state.ts';
 import { hasExited } from '../writes/duty.ts';
 import { tryWrite } from '../writes/try-write.ts';
 
@@ -16,7 +16,7 @@ const times = { quiet: 1.5, write: 0.5, poll: 0.1 };
 const margin = 1.25;
 
 /** Undefined if the group need not settle. */
-function limitOf({ soFar, generation }: Search): Nanos | undefined {
+function limitOf({ soFar, generation }: PlayState): Nanos | undefined {
   const { header } = soFar();
   const isChecked = runsWith('settling', header) && generation.replicas?.electsLeader;
   return (isChecked && header.load?.recoverWithin) || undefined;
@@ -87,7 +87,7 @@ async function pollFollowers(round: RoundState, limit: Nanos): Promise<void> {
   }
 }
 
-function giveUp(search: Search, unsettled: Unsettled): never {
+function giveUp(search: PlayState, unsettled: Unsettled): never {
   search.note(unsettledNote, unsettled);
   return search.giveUp(`the group did not settle: ${unsettled.seen}`);
 }

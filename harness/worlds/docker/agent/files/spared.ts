@@ -80,7 +80,7 @@ function startOf(pid: number | undefined): Start {
   return { atMs: Date.now() - 1000 * (uptime() - Number(ticks) / ticksPerSecond), layer };
 }
 
-interface Search {
+interface FolderWalk {
   readonly files: Map<string, WatchedFile>;
   readonly ignored: readonly string[];
   readonly sinceMs: number;
@@ -88,7 +88,7 @@ interface Search {
 }
 
 /** @param path the folder's path in the container */
-function watchChanged(folder: number, path: string, search: Search): void {
+function watchChanged(folder: number, path: string, search: FolderWalk): void {
   const { files, ignored, sinceMs } = search;
   for (const name of readdirSync(pathOf(folder)).sort()) {
     const child = posix.join(path, name);

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import type { ModuleFiles } from '../../node/loader/packages.ts';
 import type { NodeCommand } from '../../node/options.ts';
-import type { Step } from '../../programs/script.ts';
+import type { ScriptLine } from '../../programs/script.ts';
 import type { Variables } from './syntax.ts';
 
 /** Where a command starts. */
@@ -17,7 +17,7 @@ export interface Place {
   readonly depth: number;
 }
 
-export type Steps = readonly Step<NodeCommand>[];
+export type Steps = readonly ScriptLine<NodeCommand>[];
 
 /** Turns the words of a command into steps. @throws HarnessError if it cannot be simulated */
 export type Interpreter = (words: readonly string[], place: Place) => Steps;

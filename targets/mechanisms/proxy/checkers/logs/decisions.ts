@@ -10,7 +10,7 @@ import { downtimesOf, ejectionsOf } from './pool.ts';
 import type { Attempt, Call, Traffic } from './traffic.ts';
 
 /** A call arrived or an attempt ended, and the proxy may have started another. */
-interface Step extends Interval {
+interface ProxyEvent extends Interval {
   readonly call: Call;
   readonly ended: Attempt | undefined;
   readonly started: Attempt | undefined;
@@ -38,7 +38,7 @@ export function decisionsOf({ settings, backends, calls, checks }: Traffic): Dec
   const count = (attempt: Attempt | undefined, by: number): void => {
     if (attempt !== undefined) inFlight.set(attempt.stub, (inFlight.get(attempt.stub) ?? 0) + by);
   };
-  const candidatesAt = (step: Step): Decision['candidates'] => {
+  const candidatesAt = (step: ProxyEvent): Decision['candidates'] => {
     // An ejection that this very failure causes comes before the decision.
     const isChanging = absences.some(
       ({ start, end }) => (start.to !== step.to && overlap(start, step)) || overlap(end, step),
@@ -66,7 +66,7 @@ export function decisionsOf({ settings, backends, calls, checks }: Traffic): Dec
 }
 
 /** Each step comes after its cause and before its effect, which leaves only a few milliseconds. */
-function stepsOf(call: Call, timeoutMs: number): Step[] {
+function stepsOf(call: Call, timeoutMs: number): ProxyEvent[] {
   let from = call.calledAt;
   return [undefined, ...call.attempts].map((ended, index) => {
     const started = call.attempts[index];
@@ -80,9 +80,9 @@ function stepsOf(call: Call, timeoutMs: number): Step[] {
  * The retry budget before each step, if calls earn and retries spend at the given ends of their intervals. The budget is
  * capped, so earning early and spending late leaves the least.
  */
-function budgetOver(steps: readonly Step[], earnsAt: keyof Interval, spendsAt: keyof Interval): Map<Step, number> {
-  const timeOf = (step: Step): Nanos => step[step.ended === undefined ? earnsAt : spendsAt];
-  const before = new Map<Step, number>();
+function budgetOver(steps: readonly ProxyEvent[], earnsAt: keyof Interval, spendsAt: keyof Interval): Map<ProxyEvent, number> {
+  const timeOf = (step: ProxyEvent): Nanos => step[step.ended === undefined ? earnsAt : spendsAt];
+  const before = new Map<ProxyEvent, number>();
   let budget = maxSavedRetries;
   for (const step of steps.toSorted((a, b) => timeOf(a) - timeOf(b))) {
     before.set(step, budget);
