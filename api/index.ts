@@ -146,8 +146,8 @@ export {
   type HttpClient,
   type HttpOperation,
   httpClient,
-} from '../harness/service/http-client.ts';
-export type { HttpOptions, HttpRequests } from '../harness/service/http-session.ts';
+} from '../harness/service/http/client.ts';
+export type { HttpOptions, HttpRequests } from '../harness/service/http/session.ts';
 export {
   type AtMostOnceOptions,
   atLeastOnce,

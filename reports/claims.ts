@@ -1,7 +1,7 @@
 /** Formats the results of claims for the terminal and the page. */
 
 import { formatCount } from '../harness/core/measure/format.ts';
-import { type ClaimStatus, claimStatuses, type EvaluatedClaim } from '../harness/core/model/claims.ts';
+import { type ClaimStatus, claimStatuses, type EvaluatedClaim } from '../harness/core/model/experiments/claims.ts';
 import { plural, visible } from './text.ts';
 
 export const claimLabels: Readonly<

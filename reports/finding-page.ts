@@ -9,7 +9,7 @@ import type {
   SuiteResult,
   TestResult,
 } from '../harness/core/model/finding.ts';
-import type { StabilityMap } from '../harness/core/model/stability.ts';
+import type { StabilityMap } from '../harness/core/model/experiments/stability.ts';
 import type { DocumentCard } from '../harness/core/model/target.ts';
 import type { Nanos, WorldKind } from '../harness/core/model/types.ts';
 import type { Anomaly } from '../harness/core/model/verdict.ts';

@@ -4,7 +4,7 @@ import { dirname, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import type { Context } from '../../controller/context.ts';
 import { refuseForeign } from '../../controller/results/own-files.ts';
-import type { EvaluatedClaim } from '../../harness/core/model/claims.ts';
+import type { EvaluatedClaim } from '../../harness/core/model/experiments/claims.ts';
 import type { SuiteResult } from '../../harness/core/model/finding.ts';
 import { errorMessage, exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
 import { readSuite } from '../../harness/histories/store.ts';

@@ -12,7 +12,7 @@ import { resolveSettings } from '../../controller/options/options.ts';
 import * as read from '../../controller/options/values.ts';
 import { refuseForeign } from '../../controller/results/own-files.ts';
 import { overwrite } from '../../controller/screen.ts';
-import { type MutantResult, type MutationResult, scoreOf } from '../../harness/core/model/mutants.ts';
+import { type MutantResult, type MutationResult, scoreOf } from '../../harness/core/model/experiments/mutants.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import { hasNodeCode } from '../../harness/core/model/target-kinds.ts';
 import { exitCodes, HarnessError, inconclusiveExitCode } from '../../harness/core/util/errors.ts';

@@ -18,7 +18,7 @@ import type { Checker } from '../core/model/verdict.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import type { Accepted } from '../service/accept.ts';
 import { hookRules, hooksWorked, memberHooks, type ServiceHooks } from '../service/hooks.ts';
-import type { HttpClient } from '../service/http-client.ts';
+import type { HttpClient } from '../service/http/client.ts';
 import type { ServicePromises } from '../service/promises.ts';
 import type { SelfContainedClient } from '../service/self-contained-client.ts';
 

@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { MutationResult } from '../core/model/mutants.ts';
+import type { MutationResult } from '../core/model/experiments/mutants.ts';
 
 /** @param root The folder of all runs. */
 const mutantsFolder = (root: string): string => join(root, 'mutants');

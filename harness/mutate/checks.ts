@@ -7,7 +7,7 @@
  * work for a user's checkers too.
  */
 import { deathsOf } from '../core/measure/deaths.ts';
-import type { Detection } from '../core/model/mutants.ts';
+import type { Detection } from '../core/model/experiments/mutants.ts';
 import { type History, type NoRecovery, noRecoveryNote, stallNote } from '../core/model/types.ts';
 import type { Checker, Verdict } from '../core/model/verdict.ts';
 import { defined } from '../core/util/defined.ts';

@@ -3,7 +3,7 @@
  * `@stryker-mutator/instrumenter`, which users install separately because it includes a compiler.
  */
 
-import type { Mutant, Place } from '../core/model/mutants.ts';
+import type { Mutant, Place } from '../core/model/experiments/mutants.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import { diagnosticsIgnorer, diagnosticsReason } from './diagnostics.ts';
 import { isComparable, withCoverage, withSwitch } from './rewrite.ts';

@@ -15,7 +15,7 @@ import {
   isFound,
   type MutantResult,
   type MutationResult,
-} from '../core/model/mutants.ts';
+} from '../core/model/experiments/mutants.ts';
 import type { Target } from '../core/model/target.ts';
 import { testsOf } from '../core/test/test.ts';
 import { HarnessError, messageWithHint } from '../core/util/errors.ts';

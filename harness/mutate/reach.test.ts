@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Mutant } from '../core/model/mutants.ts';
+import type { Mutant } from '../core/model/experiments/mutants.ts';
 import { type CoveredRun, reachedBy } from './reach.ts';
 
 const mutant = (id: string, file: string, line: number, endLine = line): Mutant => ({

@@ -5,7 +5,7 @@
  * executes during a run, the whole file counts, including its load-time and uncovered code. In a mixed file, such as one
  * that also has clients and patterns, uncovered code is classified like the code that encloses it.
  */
-import type { Mutant, MutantRun, Place } from '../core/model/mutants.ts';
+import type { Mutant, MutantRun, Place } from '../core/model/experiments/mutants.ts';
 import type { Coverage } from './runner.ts';
 import type { KnownRun } from './tally.ts';
 

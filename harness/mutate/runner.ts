@@ -6,7 +6,7 @@
  */
 
 import type { Definitions } from '../config.ts';
-import type { MutantRun } from '../core/model/mutants.ts';
+import type { MutantRun } from '../core/model/experiments/mutants.ts';
 import type { Node } from '../core/model/node.ts';
 import type { Target } from '../core/model/target.ts';
 import { hasNodeCode } from '../core/model/target-kinds.ts';

@@ -1,5 +1,5 @@
 /** Combines the runs of one mutant into its outcome. */
-import type { Detection, MutantResult, MutantRun } from '../core/model/mutants.ts';
+import type { Detection, MutantResult, MutantRun } from '../core/model/experiments/mutants.ts';
 import { defined } from '../core/util/defined.ts';
 
 /** A run, with its hash and number of events without any mutant. */

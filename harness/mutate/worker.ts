@@ -1,7 +1,7 @@
 /** The entry point of a mutation worker thread. It owns a mutant switch and executes one task at a time. */
 import { parentPort, workerData } from 'node:worker_threads';
 import type { Definitions } from '../config.ts';
-import type { MutantRun } from '../core/model/mutants.ts';
+import type { MutantRun } from '../core/model/experiments/mutants.ts';
 import { messageWithHint } from '../core/util/errors.ts';
 import type { Registry } from '../run/registry.ts';
 import type { BuildName } from './instrument.ts';

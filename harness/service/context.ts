@@ -2,7 +2,7 @@
 import type { Connection } from '../core/model/target.ts';
 import type { Json } from '../core/model/types.ts';
 import { execOf } from './exec.ts';
-import type { HttpRequests, Session } from './http-session.ts';
+import type { HttpRequests, Session } from './http/session.ts';
 import { refuseUnknownKeys } from './mistakes.ts';
 import { pollUntilComplete } from './polling.ts';
 import { type Queries, queriesOf } from './stores/queries.ts';

@@ -1,7 +1,7 @@
 /** Lets the user's functions run a command in one of the run's containers, because many systems are operated through a tool. */
 import type { Connection } from '../core/model/target.ts';
 import { errorMessage, Refusal } from '../core/util/errors.ts';
-import type { Session } from './http-session.ts';
+import type { Session } from './http/session.ts';
 import { preview } from './mistakes.ts';
 
 export const execOf =

@@ -10,7 +10,7 @@ import { abstained, type Checker, measured, unknown, valid } from '../core/model
 import { HarnessError } from '../core/util/errors.ts';
 import { groupBy } from '../core/util/groups.ts';
 import { contextOf, type ServiceContext } from './context.ts';
-import { type HttpOptions, overHttp, sessionOptions } from './http-session.ts';
+import { type HttpOptions, overHttp, sessionOptions } from './http/session.ts';
 import { isObject } from './json.ts';
 import { mistake, preview, requireFunction } from './mistakes.ts';
 import { describeThrown } from './thrown.ts';

@@ -2,7 +2,7 @@
 import { formatDuration } from '../core/measure/format.ts';
 import { milliseconds } from '../core/model/define.ts';
 import { HarnessError } from '../core/util/errors.ts';
-import { classify, PollError } from './http-errors.ts';
+import { classify, PollError } from './http/errors.ts';
 import { describeThrown } from './thrown.ts';
 
 const longestMs = 5000;

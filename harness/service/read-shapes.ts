@@ -5,7 +5,7 @@
 import type { ClientFactory, Connection } from '../core/model/target.ts';
 import type { Completion, Json } from '../core/model/types.ts';
 import { definitionOf, refuseOutput } from './client-program/definition.ts';
-import type { HttpClient } from './http-client.ts';
+import type { HttpClient } from './http/client.ts';
 import { isObject } from './json.ts';
 import { mistake, preview } from './mistakes.ts';
 

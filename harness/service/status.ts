@@ -5,7 +5,7 @@ import type { System, Target } from '../core/model/target.ts';
 import type { Json, JsonObject, NodeId, Observation } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
 import { Refusal, UnknownPath } from '../core/util/errors.ts';
-import { sendPlain } from './http-request.ts';
+import { sendPlain } from './http/request.ts';
 import { isObject } from './json.ts';
 import { mistake, preview, requireFunction } from './mistakes.ts';
 

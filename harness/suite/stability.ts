@@ -1,11 +1,11 @@
 /**
- * Builds a stability map (`core/model/stability.ts`): one run per cell, plus one run per load without a trigger, because a
+ * Builds a stability map (`core/model/experiments/stability.ts`): one run per cell, plus one run per load without a trigger, because a
  * load that is too high by itself says nothing about triggers. Only goodput is measured, so no checker runs.
  */
 
 import { rulesOf } from '../core/faults/fault-plan.ts';
 import { recoveredAt } from '../core/measure/series.ts';
-import type { StabilityField, StabilityMap } from '../core/model/stability.ts';
+import type { StabilityField, StabilityMap } from '../core/model/experiments/stability.ts';
 import type { FaultRule, Scenario } from '../core/model/target.ts';
 import type { History, Nanos } from '../core/model/types.ts';
 import { HarnessError } from '../core/util/errors.ts';

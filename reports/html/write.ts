@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
-import type { MutationResult } from '../../harness/core/model/mutants.ts';
+import type { MutationResult } from '../../harness/core/model/experiments/mutants.ts';
 import { pageName } from '../model.ts';
 import { mutantsPageName } from '../terminal/mutants.ts';
 import { appName, assets } from './assets.ts';

@@ -7,7 +7,7 @@ import {
   type MutantResult,
   type MutationResult,
   scoreOf,
-} from '../../harness/core/model/mutants.ts';
+} from '../../harness/core/model/experiments/mutants.ts';
 import type { Screen } from '../reporter.ts';
 import { durationText, plural, replayCommand } from '../text.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
-import type { ClaimVerdict, EvaluatedClaim } from '../../harness/core/model/claims.ts';
+import type { ClaimVerdict, EvaluatedClaim } from '../../harness/core/model/experiments/claims.ts';
 import type { Finding } from '../../harness/core/model/finding.ts';
 import { errorsOf, tallyText } from '../../reports/claims.ts';
 import { renderClaims } from '../../reports/html/render.ts';

@@ -1,6 +1,6 @@
 /** The evidence for a claim: an experiment, or the reason why there is none. */
 
-import type { ClaimVerdict } from '../../harness/core/model/claims.ts';
+import type { ClaimVerdict } from '../../harness/core/model/experiments/claims.ts';
 import type { ConfigurationReport } from '../../harness/core/model/configuration-report.ts';
 import type { Finding } from '../../harness/core/model/finding.ts';
 

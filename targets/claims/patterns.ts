@@ -1,7 +1,7 @@
 /** Experiments built on failure patterns: their flaws, controls, signals, resolutions and claims. */
 
 import { formatDuration } from '../../harness/core/measure/format.ts';
-import type { ClaimVerdict } from '../../harness/core/model/claims.ts';
+import type { ClaimVerdict } from '../../harness/core/model/experiments/claims.ts';
 import type { ShownRuns } from '../../harness/core/model/pattern.ts';
 import type { Nanos, VariantSettings } from '../../harness/core/model/types.ts';
 import type { Anomaly, Validity } from '../../harness/core/model/verdict.ts';

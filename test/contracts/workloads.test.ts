@@ -18,7 +18,7 @@ import { itemAt } from '../../harness/core/util/asserted.ts';
 import type { FullRunResult } from '../../harness/run/run.ts';
 import { runConfigOf } from '../../harness/run/run-config.ts';
 import { prepare } from '../../harness/run/stages/prepare.ts';
-import type { HttpOperation } from '../../harness/service/http-client.ts';
+import type { HttpOperation } from '../../harness/service/http/client.ts';
 import { combine } from '../../targets/built-ins.ts';
 import { deliveries } from '../../workloads/deliveries.ts';
 import { runsOf } from './simulated.ts';

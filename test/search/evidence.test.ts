@@ -9,7 +9,7 @@ import { itemAt } from '../../harness/core/util/asserted.ts';
 import { readHistory } from '../../harness/histories/history-file.ts';
 import { runOnce } from '../../harness/run/run.ts';
 import { runConfigOf } from '../../harness/run/run-config.ts';
-import type { HttpOperation } from '../../harness/service/http-client.ts';
+import type { HttpOperation } from '../../harness/service/http/client.ts';
 import { createBudget } from '../../harness/suite/trials/budget.ts';
 import { violationsOf } from '../../reports/entries.ts';
 import { combine } from '../../targets/built-ins.ts';

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { httpClient } from '../../api/index.ts';
 import type { Json } from '../../harness/core/model/types.ts';
 import { untestedOf } from '../../harness/core/model/verdict.ts';
-import type { HttpOperation } from '../../harness/service/http-client.ts';
+import type { HttpOperation } from '../../harness/service/http/client.ts';
 import { client, play, roundOf, runOf, storeWith } from './store.fixture.ts';
 
 const losesAll = [{ on: 'restart', does: 'loses all' }];

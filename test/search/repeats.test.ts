@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { httpClient } from '../../api/index.ts';
 import { exitCodeOfSuite } from '../../controller/results/outcome.ts';
 import { itemAt } from '../../harness/core/util/asserted.ts';
-import type { HttpOperation } from '../../harness/service/http-client.ts';
+import type { HttpOperation } from '../../harness/service/http/client.ts';
 import { withLateBinding } from '../../harness/worlds/common/late-binding.ts';
 import { client, play, quiet, searching, storeWith, suiteOf } from './store.fixture.ts';
 

@@ -11,7 +11,7 @@ import type { Move, Role, Round } from '../../harness/core/search/round.ts';
 import { itemAt } from '../../harness/core/util/asserted.ts';
 import { createStore } from '../../harness/histories/store.ts';
 import type { FullRunResult } from '../../harness/run/run.ts';
-import type { HttpOperation } from '../../harness/service/http-client.ts';
+import type { HttpOperation } from '../../harness/service/http/client.ts';
 import type { SuiteOptions } from '../../harness/suite/options.ts';
 import { runSuite } from '../../harness/suite/suite.ts';
 import { combine } from '../../targets/built-ins.ts';

@@ -5,7 +5,7 @@ import { afterAll, expect, test } from 'vitest';
 import { checkers, clientProgram, defineService } from '#api/wrappers';
 import { runCli } from '#cli/testing/run-cli';
 import { tinyConfig } from '#cli/testing/tiny-config';
-import { httpClient } from '#harness/service/http-client';
+import { httpClient } from '#harness/service/http/client';
 import { nemeses, workloads } from '#targets/built-ins';
 import { targets } from '#targets/catalogue';
 import { configWarnings } from './config.ts';

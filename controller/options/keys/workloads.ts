@@ -1,6 +1,6 @@
 /** The options of the general workloads, and the functions of their clients. */
 import { checkedElsewhere, type Fields, type Shape, shapeOf } from '#harness/config-keys';
-import type { HttpClient } from '#harness/service/http-client';
+import type { HttpClient } from '#harness/service/http/client';
 import type { ClientProgramOptions } from '#harness/worlds/process/client-program';
 import type { AppendOptions } from '#workloads/append';
 import type { BankOptions } from '#workloads/bank';

@@ -13,7 +13,7 @@ import type { Test, VariantName } from '../test/test.ts';
 import { seedText } from '../util/random.ts';
 import type { ConfigurationReport } from './configuration-report.ts';
 import type { FailurePattern, FaultPlan } from './pattern.ts';
-import type { StabilityMap } from './stability.ts';
+import type { StabilityMap } from './experiments/stability.ts';
 import type {
   Changes,
   Continuation,

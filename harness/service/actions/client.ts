@@ -3,7 +3,7 @@ import { drawnInputOf, stepInputOf } from '../../core/model/flow-step.ts';
 import type { ClientFactory, Connection } from '../../core/model/target.ts';
 import type { Completion, CompletionNotes, Invocation } from '../../core/model/types.ts';
 import { HarnessError } from '../../core/util/errors.ts';
-import { type HttpOptions, sessionOptions } from '../http-session.ts';
+import { type HttpOptions, sessionOptions } from '../http/session.ts';
 import type { Invariant } from '../invariants/invariant.ts';
 import { placeOf, type Stored, store } from '../json.ts';
 import { mistake, preview } from '../mistakes.ts';

@@ -3,7 +3,7 @@ import { parseExactly, writeBigInts } from '../../core/history/exact-json.ts';
 import type { RequestEdit } from '../../core/model/flow-step.ts';
 import type { Json } from '../../core/model/types.ts';
 import { perRun } from '../context.ts';
-import { mergeHeaders } from '../http-request.ts';
+import { mergeHeaders } from '../http/request.ts';
 import { replaceAt, valueAt } from '../json.ts';
 
 /** The URL in pieces, and the fields of a JSON body or a form. */

@@ -3,7 +3,7 @@ import type { Connection } from '../../core/model/target.ts';
 import type { Completion } from '../../core/model/types.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import { type SetupData, setupOf } from '../context.ts';
-import { LoginError } from '../http-errors.ts';
+import { LoginError } from '../http/errors.ts';
 import { pastOf } from '../invariants/past.ts';
 import { restore } from '../json.ts';
 import { mistake, preview } from '../mistakes.ts';

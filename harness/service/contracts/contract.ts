@@ -4,7 +4,7 @@ import type { ResolvedStub } from '../../core/model/stack/stub.ts';
 import type { ClientFactory, FailurePattern, Scenario, Workload } from '../../core/model/target.ts';
 import type { NodeId, WorldKind } from '../../core/model/types.ts';
 import type { ProgramDefinition } from '../client-program/definition.ts';
-import type { HttpOptions } from '../http-session.ts';
+import type { HttpOptions } from '../http/session.ts';
 import { mistake, preview } from '../mistakes.ts';
 import type { Store } from './store.ts';
 

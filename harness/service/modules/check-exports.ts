@@ -3,7 +3,7 @@
 import { relative } from 'node:path';
 import type { Connection } from '../../core/model/target.ts';
 import { HarnessError, Refusal } from '../../core/util/errors.ts';
-import { overHttp, sessionOptions } from '../http-session.ts';
+import { overHttp, sessionOptions } from '../http/session.ts';
 import { suggestion } from '../mistakes.ts';
 import type { ExpectedExports } from './module.ts';
 import type { Loaded } from './protocol.ts';

@@ -1,7 +1,7 @@
 /** The cookies of one visitor, and the CSRF header that a page's script would make from them. */
 import { unescape as percentDecode } from 'node:querystring';
 import type { CookieJar } from 'tough-cookie';
-import type { HttpHeaders, Reply } from '../http-request.ts';
+import type { HttpHeaders, Reply } from '../http/request.ts';
 import { library } from '../library.ts';
 
 /** A cookie whose value each write repeats in a header. */

@@ -1,5 +1,5 @@
 /** Fills in and submits an HTML form as a browser does, with its hidden fields. */
-import type { HttpRequests } from '../http-session.ts';
+import type { HttpRequests } from '../http/session.ts';
 import { library } from '../library.ts';
 
 /** Values by field name. A list repeats the field, a `File` is uploaded, and null leaves out a field that the form has. */

@@ -2,8 +2,8 @@
 import type { Connection } from '../../core/model/target.ts';
 import type { Completion, JsonObject, NodeId } from '../../core/model/types.ts';
 import { contextOf, perRun, type ServiceContext } from '../context.ts';
-import type { Credentials, Visitor } from '../http-redirects.ts';
-import { overHttp, type Session, type SessionOptions } from '../http-session.ts';
+import type { Credentials, Visitor } from '../http/redirects.ts';
+import { overHttp, type Session, type SessionOptions } from '../http/session.ts';
 import { mistake, preview } from '../mistakes.ts';
 import { createCookies } from './cookies.ts';
 import { type Login, logIn, type Users } from './login.ts';

@@ -11,7 +11,7 @@ import type { Completion, HistoryHeader } from '../../core/model/types.ts';
 import { createSecrets } from '../../core/secrets/secrets.ts';
 import type { Trace } from '../../core/trace/trace.ts';
 import { defined } from '../../core/util/defined.ts';
-import { type HttpActions, httpClient } from '../../service/http-client.ts';
+import { type HttpActions, httpClient } from '../../service/http/client.ts';
 import { createTraceRecorder, type TraceOptions } from './trace-recorder.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-'));

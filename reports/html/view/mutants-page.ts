@@ -8,7 +8,7 @@ import {
   type MutantStatus,
   type MutationResult,
   scoreOf,
-} from '#harness/core/model/mutants';
+} from '#harness/core/model/experiments/mutants';
 import { seedText } from '#harness/core/util/random';
 import { breakdownRows, categoryLabels, meaningOf, replayOf, scoreText } from '../../terminal/mutants.ts';
 import { durationText, plural } from '../../text.ts';

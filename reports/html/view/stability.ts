@@ -3,7 +3,7 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { formatCount } from '#harness/core/measure/format';
-import type { StabilityField, StabilityMap } from '#harness/core/model/stability';
+import type { StabilityField, StabilityMap } from '#harness/core/model/experiments/stability';
 import type { VariantName } from '#harness/core/test/test';
 import { durationText, jsonText, variantLabel } from '../../text.ts';
 

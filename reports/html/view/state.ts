@@ -1,6 +1,6 @@
 /** The view state of a finding's page. The static markup and the app start from the same state, which hydration requires. */
 
-import type { StabilityMap } from '#harness/core/model/stability';
+import type { StabilityMap } from '#harness/core/model/experiments/stability';
 import type { Anomaly } from '#harness/core/model/verdict';
 import type { Breakdown } from '../../breakdown.ts';
 import type { FindingPage, FlawPage } from '../../finding-page.ts';

@@ -11,7 +11,7 @@ import { describeMove, type Move, moveMixOf, playFault, type TimedFault } from '
 import { only } from '../parts/sequences/part.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
 import { varied } from '../parts/sequences/varied.ts';
-import { serverErrors } from '../parts/statuses.ts';
+import { serverErrors } from '../parts/dependency/statuses.ts';
 import { tryOut } from '../parts/try-out.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';

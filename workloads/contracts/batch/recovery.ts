@@ -2,7 +2,7 @@
 import type { RecoveryControls } from '#harness/core/model/steps';
 import type { Invocation } from '#harness/core/model/types';
 import type { Given } from '../parts/definition.ts';
-import { nameOf } from '../parts/dependency.ts';
+import { nameOf } from '../parts/dependency/dependency.ts';
 import { completeNewWork, unusedKeys } from '../parts/guarded/new-work.ts';
 import { isOk } from '../parts/history.ts';
 import type { Promises } from './options.ts';

@@ -15,7 +15,7 @@ import type { Checker } from '#harness/core/model/verdict';
 import { itemAt } from '#harness/core/util/asserted';
 import { countWhile, maxOf, runningMax } from '../../lib/sorted.ts';
 import type { Candidate, Given, Need } from '../parts/definition.ts';
-import { nameOf, promisesOf, requestsTo } from '../parts/dependency.ts';
+import { nameOf, promisesOf, requestsTo } from '../parts/dependency/dependency.ts';
 import {
   burstsOf,
   callsOf,

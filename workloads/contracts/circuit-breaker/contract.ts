@@ -4,7 +4,7 @@ import type { Contract } from '#harness/service/contracts/contract';
 import { mistake } from '#harness/service/mistakes';
 import { contractOf, type WithOptionalClient, type WithProgram } from '../parts/contract.ts';
 import type { ContractDefinition, Given } from '../parts/definition.ts';
-import { stubsOf } from '../parts/dependency.ts';
+import { stubsOf } from '../parts/dependency/dependency.ts';
 import { recover } from '../parts/guarded/recovery.ts';
 import { simulatedWait } from '../parts/guarded/waiting.ts';
 import { cards } from './cards.ts';

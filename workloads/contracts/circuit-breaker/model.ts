@@ -15,7 +15,7 @@ import type { History } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { itemAt } from '#harness/core/util/asserted';
 import type { Candidate, Given } from '../parts/definition.ts';
-import { countBefore, nameOf } from '../parts/dependency.ts';
+import { countBefore, nameOf } from '../parts/dependency/dependency.ts';
 import { slackOf } from '../parts/guarded/calls.ts';
 import { effectRules, withoutFallback } from '../parts/guarded/effects.ts';
 import { sparesOthers } from '../parts/guarded/isolation.ts';

@@ -5,7 +5,7 @@ import { type FaultChoice, survivedCrashes } from '../../search/faults.ts';
 import type { Generation } from '../../search/generation.ts';
 import { nodeOfClient } from '../../search/load.ts';
 import type { ScenarioDefinition } from '../parts/definition.ts';
-import { degrade } from '../parts/dependency.ts';
+import { degrade } from '../parts/dependency/dependency.ts';
 import { backendsOf, eventRateOf, pipelineFaults, pipelineNemeses, takeDown } from '../parts/pipeline.ts';
 import { failoverNemeses, failoverOf, replicasAmong, withFailoverHint } from '../parts/replicas/failover.ts';
 import { generate } from '../parts/search.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { historyOf, names, ok } from '#checkers/lib/history.fixture';
 import { seconds } from '#harness/core/model/define';
-import { countUpTo, createNames, namesIn } from '../parts/keys.ts';
+import { countUpTo, createNames, namesIn } from '../parts/dependency/keys.ts';
 import { createRecording, givenOf, seeds } from '../parts/stores.fixture.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';

@@ -19,7 +19,7 @@ import { groupBy } from '#harness/core/util/groups';
 import { runningMax } from '../../lib/sorted.ts';
 import { asOperations, summarizing } from '../parts/anomalies.ts';
 import type { Given } from '../parts/definition.ts';
-import { requestsTo } from '../parts/dependency.ts';
+import { requestsTo } from '../parts/dependency/dependency.ts';
 import { isOk } from '../parts/history.ts';
 import { callsOf, hasSucceeded } from '../parts/hooks.ts';
 import { limit, type Measurement, transitMargin } from '../parts/limits.ts';

@@ -1,8 +1,8 @@
 /** What a user says about producers, a broker and consumers. */
 import { z } from 'zod';
-import type { HttpClient } from '#harness/service/http-client';
+import type { HttpClient } from '#harness/service/http/client';
 import type { ContractCall, WithHooks, WithSession } from '../parts/client.ts';
-import { dependency } from '../parts/dependency.ts';
+import { dependency } from '../parts/dependency/dependency.ts';
 import { delivery } from '../parts/pipeline.ts';
 import { diskPromises, duration, flag, nodeNames, type Stated, survives, type WithDisk } from '../parts/promises.ts';
 

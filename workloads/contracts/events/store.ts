@@ -1,7 +1,7 @@
 /** A queue under `crash-states`. Either the client takes its events, or it has a consumer of its own. */
 import type { StoreClient, StoreWork } from '#harness/service/contracts/store';
 import type { Given, StorePlan } from '../parts/definition.ts';
-import { createNames } from '../parts/keys.ts';
+import { createNames } from '../parts/dependency/keys.ts';
 import { accepting202 } from '../parts/pipeline.ts';
 import { keepsDelivery } from './model.ts';
 import type { Promises } from './options.ts';

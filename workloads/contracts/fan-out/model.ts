@@ -14,8 +14,8 @@ import { abstained, type Checker, invalid, unknown, valid } from '#harness/core/
 import { groupsOf, without } from '#harness/core/util/groups';
 import { isRateLimited } from '../parts/completions.ts';
 import type { Given } from '../parts/definition.ts';
-import { countBefore, type Dependency, requestsTo } from '../parts/dependency.ts';
-import { shownBy } from '../parts/forwarding.ts';
+import { countBefore, type Dependency, requestsTo } from '../parts/dependency/dependency.ts';
+import { shownBy } from '../parts/dependency/forwarding.ts';
 import { endOf } from '../parts/history.ts';
 import { calledIn, faultSpanOf, never, overlapsAny, spanOf } from '../parts/intervals.ts';
 import { limit, noiseOf, transitMargin } from '../parts/limits.ts';

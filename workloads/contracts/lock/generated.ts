@@ -8,7 +8,7 @@ import type { Call, Given, PatternDefinition } from '../parts/definition.ts';
 import { describeCancellation } from '../parts/guarded/answers.ts';
 import { successesOf } from '../parts/history.ts';
 import { never } from '../parts/intervals.ts';
-import { namesIn } from '../parts/keys.ts';
+import { namesIn } from '../parts/dependency/keys.ts';
 import { transitMargin } from '../parts/limits.ts';
 import { withFailoverHint } from '../parts/replicas/failover.ts';
 import { generatedPattern } from '../parts/search.ts';

@@ -1,6 +1,6 @@
 /** What a user says about a lock. */
 import { z } from 'zod';
-import type { HttpClient } from '#harness/service/http-client';
+import type { HttpClient } from '#harness/service/http/client';
 import type { ContractCall, WithSession } from '../parts/client.ts';
 import { duration, flag, type Stated, survives } from '../parts/promises.ts';
 

@@ -1,7 +1,7 @@
 /** What a user says about an append-only log. */
 import { z } from 'zod';
 import type { NodeId } from '#harness/core/model/types';
-import type { HttpClient } from '#harness/service/http-client';
+import type { HttpClient } from '#harness/service/http/client';
 import type { ContractCall, MaintenanceHooks, WithHooks, WithSession } from '../parts/client.ts';
 import { minorityPromises, type WithReplicas } from '../parts/minority.ts';
 import { count, diskPromises, duration, flag, oneOf, type Stated, survives, type WithDisk } from '../parts/promises.ts';

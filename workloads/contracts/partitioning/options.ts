@@ -1,7 +1,7 @@
 /** What a user says about a sharded store. */
 import { z } from 'zod';
 import type { NodeId } from '#harness/core/model/types';
-import type { HttpClient } from '#harness/service/http-client';
+import type { HttpClient } from '#harness/service/http/client';
 import type { ContractCall, WithHooks, WithSession } from '../parts/client.ts';
 import {
   count,

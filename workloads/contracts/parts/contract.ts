@@ -7,8 +7,8 @@ import type { ClientFactory, FailurePattern, Workload } from '#harness/core/mode
 import { defined } from '#harness/core/util/defined';
 import { type ContainedProgram, definitionOf } from '#harness/service/client-program/definition';
 import type { Contract, ContractTests } from '#harness/service/contracts/contract';
-import type { HttpClient } from '#harness/service/http-client';
-import { type HttpOptions, sessionOptions } from '#harness/service/http-session';
+import type { HttpClient } from '#harness/service/http/client';
+import { type HttpOptions, sessionOptions } from '#harness/service/http/session';
 import { isObject } from '#harness/service/json';
 import { mistake, preview, refuseUnknownKeys } from '#harness/service/mistakes';
 import { scenarioOf } from './assembly/scenario.ts';

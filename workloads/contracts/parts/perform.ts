@@ -9,7 +9,7 @@ import { abstained, type Checker, unknown } from '#harness/core/model/verdict';
 import { HarnessError, Refusal } from '#harness/core/util/errors';
 import { refuseOutput } from '#harness/service/client-program/definition';
 import { contextOf } from '#harness/service/context';
-import { overHttp, type SessionOptions } from '#harness/service/http-session';
+import { overHttp, type SessionOptions } from '#harness/service/http/session';
 import { placeOf, store, toJson } from '#harness/service/json';
 import { preview } from '#harness/service/mistakes';
 import { describeThrown, isProgrammingError } from '#harness/service/thrown';

@@ -1,8 +1,8 @@
 /** What a user says about a load balancer. */
 import { z } from 'zod';
-import type { HttpClient } from '#harness/service/http-client';
+import type { HttpClient } from '#harness/service/http/client';
 import type { ContractCall, WithSession } from '../parts/client.ts';
-import { dependency } from '../parts/dependency.ts';
+import { dependency } from '../parts/dependency/dependency.ts';
 import { count, duration, flag, type Stated } from '../parts/promises.ts';
 
 /** The promises and the operation of `proxy`. */

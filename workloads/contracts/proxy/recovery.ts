@@ -3,7 +3,7 @@
 import { wasServed } from '#harness/core/measure/stub-traffic';
 import type { RecoveryControls } from '#harness/core/model/steps';
 import type { Given } from '../parts/definition.ts';
-import { forwardedTo, wasServedBy } from '../parts/forwarding.ts';
+import { forwardedTo, wasServedBy } from '../parts/dependency/forwarding.ts';
 import { completeNewWork, unusedKeys } from '../parts/guarded/new-work.ts';
 import { isOk } from '../parts/history.ts';
 import type { Promises } from './options.ts';

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import type { NodeId } from '#harness/core/model/types';
-import type { HttpClient } from '#harness/service/http-client';
+import type { HttpClient } from '#harness/service/http/client';
 import type { ContractCall, WithHooks, WithSession } from '../parts/client.ts';
 import type { Given } from '../parts/definition.ts';
 import { diskPromises, duration, durationOrNone, flag, type Stated, type WithDisk } from '../parts/promises.ts';

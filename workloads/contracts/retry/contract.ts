@@ -3,7 +3,7 @@ import { seconds } from '#harness/core/model/define';
 import type { Contract } from '#harness/service/contracts/contract';
 import { contractOf, type WithOptionalClient, type WithProgram } from '../parts/contract.ts';
 import { type ContractDefinition, needsPromise } from '../parts/definition.ts';
-import { stubsOf } from '../parts/dependency.ts';
+import { stubsOf } from '../parts/dependency/dependency.ts';
 import { recover } from '../parts/guarded/recovery.ts';
 import { simulatedWait } from '../parts/guarded/waiting.ts';
 import { requireNeeds } from '../parts/validation.ts';

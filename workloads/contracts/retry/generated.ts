@@ -11,7 +11,7 @@ import type { Player, Sequences } from '../parts/sequences/definition.ts';
 import { someOf } from '../parts/sequences/draw.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
 import { varied } from '../parts/sequences/varied.ts';
-import { clientErrors, serverErrors, withAnyStatus } from '../parts/statuses.ts';
+import { clientErrors, serverErrors, withAnyStatus } from '../parts/dependency/statuses.ts';
 import { model } from './model.ts';
 import { type Promises, retriedKinds } from './options.ts';
 import { retriesOf } from './rules/attempts.ts';

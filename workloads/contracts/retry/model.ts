@@ -16,7 +16,7 @@ import type { Checker } from '#harness/core/model/verdict';
 import { itemAt } from '#harness/core/util/asserted';
 import { maxOf } from '../../lib/sorted.ts';
 import type { Candidate, Given } from '../parts/definition.ts';
-import { countBefore, type Dependency, nameOf, requestsTo } from '../parts/dependency.ts';
+import { countBefore, type Dependency, nameOf, requestsTo } from '../parts/dependency/dependency.ts';
 import {
   callsOf,
   mostCited,

@@ -1,8 +1,8 @@
 /** What a user says about retries. */
 import { z } from 'zod';
-import type { HttpClient } from '#harness/service/http-client';
+import type { HttpClient } from '#harness/service/http/client';
 import type { ContractCall, WithSession } from '../parts/client.ts';
-import { dependency } from '../parts/dependency.ts';
+import { dependency } from '../parts/dependency/dependency.ts';
 import { singleStatuses } from '../parts/guarded/scenario.ts';
 import { count, duration, durationOrZero, flag, oneOf, type Stated } from '../parts/promises.ts';
 

@@ -1,6 +1,6 @@
 /** What a user says about a sampler. */
 import { z } from 'zod';
-import type { HttpClient } from '#harness/service/http-client';
+import type { HttpClient } from '#harness/service/http/client';
 import type { ContractCall, WithSession } from '../parts/client.ts';
 import { duration, flag, type Stated } from '../parts/promises.ts';
 

@@ -4,7 +4,7 @@ import { formatCount } from '#harness/core/measure/format';
 import { milliseconds, seconds } from '#harness/core/model/define';
 import { defined } from '#harness/core/util/defined';
 import type { Given } from '../parts/definition.ts';
-import { callerThrough, callsOf, forwardedTo } from '../parts/forwarding.ts';
+import { callerThrough, callsOf, forwardedTo } from '../parts/dependency/forwarding.ts';
 import type { Sequences } from '../parts/sequences/definition.ts';
 import { drawDelay, drawServerError } from '../parts/sequences/inputs.ts';
 import { describeMove, type Move, moveMixOf, playerOf } from '../parts/sequences/moves.ts';

@@ -1,8 +1,8 @@
 /** What a user says about a service that mirrors its traffic. */
 import { z } from 'zod';
-import type { HttpClient } from '#harness/service/http-client';
+import type { HttpClient } from '#harness/service/http/client';
 import type { ContractCall, WithHooks, WithSession } from '../parts/client.ts';
-import { dependency } from '../parts/dependency.ts';
+import { dependency } from '../parts/dependency/dependency.ts';
 import { count, duration, flag, type Stated } from '../parts/promises.ts';
 
 /** The promises, the operation and the hook of `shadow`. */

@@ -1,6 +1,6 @@
 /** What a user says about a stream processor. */
 import { z } from 'zod';
-import type { HttpClient } from '#harness/service/http-client';
+import type { HttpClient } from '#harness/service/http/client';
 import type { ContractCall, WithHooks, WithSession } from '../parts/client.ts';
 import { delivery } from '../parts/pipeline.ts';
 import {

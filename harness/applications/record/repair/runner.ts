@@ -5,7 +5,7 @@ import { clientOf, patient, settingsOf } from '#harness/service/actions/client';
 import { flow } from '#harness/service/actions/flow';
 import { between, freshLike } from '#harness/service/actions/values';
 import { setupOf } from '#harness/service/context';
-import { LoginError } from '#harness/service/http-errors';
+import { LoginError } from '#harness/service/http/errors';
 import { library } from '#harness/service/library';
 import type { Service } from '#harness/service/service';
 import { memberOf } from '#harness/service/users/visitors';

@@ -7,7 +7,7 @@ import type { History, Nanos } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { itemAt } from '#harness/core/util/asserted';
 import { maxOf, runningMax } from '#workloads/lib/sorted';
-import { requestsTo } from '../../parts/dependency.ts';
+import { requestsTo } from '../../parts/dependency/dependency.ts';
 import {
   burstsOf,
   callsOf,

@@ -5,7 +5,7 @@ import type { Interval } from '#harness/core/measure/phases';
 import { milliseconds } from '#harness/core/model/define';
 import type { History, Nanos } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
-import type { Dependency } from '../../parts/dependency.ts';
+import type { Dependency } from '../../parts/dependency/dependency.ts';
 import {
   type Burst,
   burstsOf,

@@ -2,7 +2,7 @@ import { formatDuration } from '#harness/core/measure/format';
 import { milliseconds, seconds } from '#harness/core/model/define';
 import type { History, Nanos } from '#harness/core/model/types';
 import { type Given, needsOperation, needsPromise } from '../../parts/definition.ts';
-import { requestsTo } from '../../parts/dependency.ts';
+import { requestsTo } from '../../parts/dependency/dependency.ts';
 import { delayed, served } from '../../parts/guarded/answers.ts';
 import { requestsOf } from '../../parts/guarded/calls.ts';
 import { breakerOf, type Caller, failures, scenario } from '../../parts/guarded/scenario.ts';

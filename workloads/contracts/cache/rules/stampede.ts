@@ -6,7 +6,7 @@ import type { Checker } from '#harness/core/model/verdict';
 import { groupsOf } from '#harness/core/util/groups';
 import { countWhile, firstAfter, largestSoFar } from '#workloads/lib/sorted';
 import { endOf, indicesOf } from '../../parts/history.ts';
-import { keysOf } from '../../parts/keys.ts';
+import { keysOf } from '../../parts/dependency/keys.ts';
 import type { Measurement } from '../../parts/limits.ts';
 import { limit, transitMargin } from '../../parts/limits.ts';
 import type { Promises } from '../options.ts';

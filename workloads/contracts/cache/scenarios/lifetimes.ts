@@ -6,7 +6,7 @@ import type { JsonObject, Nanos, Operation } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import type { ScenarioDefinition } from '../../parts/definition.ts';
 import { needsOperation, needsPromise } from '../../parts/definition.ts';
-import { degrade } from '../../parts/dependency.ts';
+import { degrade } from '../../parts/dependency/dependency.ts';
 import { endOf } from '../../parts/history.ts';
 import { never } from '../../parts/intervals.ts';
 import { transitMargin } from '../../parts/limits.ts';

@@ -5,7 +5,7 @@ import { milliseconds, seconds } from '#harness/core/model/define';
 import type { Nanos, Operation } from '#harness/core/model/types';
 import type { Need } from '../../parts/definition.ts';
 import { type Given, needsOperation, needsPromise, type ScenarioDefinition } from '../../parts/definition.ts';
-import { degrade, promisesOf } from '../../parts/dependency.ts';
+import { degrade, promisesOf } from '../../parts/dependency/dependency.ts';
 import { isOk } from '../../parts/history.ts';
 import { never } from '../../parts/intervals.ts';
 import { transitMargin } from '../../parts/limits.ts';

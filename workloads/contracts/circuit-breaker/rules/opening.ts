@@ -5,7 +5,7 @@ import type { History, Nanos } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { itemAt } from '#harness/core/util/asserted';
 import { countWhile } from '#workloads/lib/sorted';
-import { nameOf } from '../../parts/dependency.ts';
+import { nameOf } from '../../parts/dependency/dependency.ts';
 import { mostCited, usualTime } from '../../parts/guarded/calls.ts';
 import { narrowerListHint, successesToClose } from '../../parts/guarded/scenario.ts';
 import { limit, type Measurement } from '../../parts/limits.ts';

@@ -21,7 +21,7 @@ import {
 import { includesStatus, successesToClose } from '../../parts/guarded/scenario.ts';
 import { indicesOf } from '../../parts/history.ts';
 import { remembered } from '../../parts/remembered.ts';
-import { isClientError } from '../../parts/statuses.ts';
+import { isClientError } from '../../parts/dependency/statuses.ts';
 import type { Promises } from '../options.ts';
 import { fewestFailures, type Result } from './threshold.ts';
 

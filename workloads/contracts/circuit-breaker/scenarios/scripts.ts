@@ -5,7 +5,7 @@ import { wasServed } from '#harness/core/measure/stub-traffic';
 import { milliseconds, seconds } from '#harness/core/model/define';
 import type { Nanos } from '#harness/core/model/types';
 import { type Need, needsOperation, needsPromise } from '../../parts/definition.ts';
-import { requestsTo } from '../../parts/dependency.ts';
+import { requestsTo } from '../../parts/dependency/dependency.ts';
 import { wasAnswered, wasRejected } from '../../parts/guarded/calls.ts';
 import { type Caller, failures, forEachAttempt, scenario, untilHalfOpen } from '../../parts/guarded/scenario.ts';
 import { drawsSituations } from '../../parts/sequences/rounds.ts';

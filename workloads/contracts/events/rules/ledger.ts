@@ -5,9 +5,9 @@ import type { History, Json, Nanos, Operation } from '#harness/core/model/types'
 import { memoized } from '#harness/core/util/memoized';
 import { maxOf } from '#workloads/lib/sorted';
 import type { Given } from '../../parts/definition.ts';
-import { requestsTo, wasHeld, wasTaken } from '../../parts/dependency.ts';
+import { requestsTo, wasHeld, wasTaken } from '../../parts/dependency/dependency.ts';
 import { type Injected, injected, isOk, successesOf } from '../../parts/history.ts';
-import { namesIn } from '../../parts/keys.ts';
+import { namesIn } from '../../parts/dependency/keys.ts';
 import { isPoisoning, waitsOf } from '../../parts/pipeline.ts';
 import { recoveryTime } from '../../parts/restarts.ts';
 import type { Promises } from '../options.ts';

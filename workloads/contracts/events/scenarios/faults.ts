@@ -1,6 +1,6 @@
 import { milliseconds } from '#harness/core/model/define';
 import type { InjectedFault } from '#harness/core/model/steps';
-import { type Dependency, degrade, requestsTo } from '../../parts/dependency.ts';
+import { type Dependency, degrade, requestsTo } from '../../parts/dependency/dependency.ts';
 import { isOk } from '../../parts/history.ts';
 import { takeDown } from '../../parts/pipeline.ts';
 import { type Bus, keys } from './scenario.ts';

@@ -5,7 +5,7 @@ import { seconds } from '#harness/core/model/define';
 import type { InjectedFault } from '#harness/core/model/steps';
 import type { Nanos } from '#harness/core/model/types';
 import { needsPromise } from '../../parts/definition.ts';
-import { type Dependency, degrade } from '../../parts/dependency.ts';
+import { type Dependency, degrade } from '../../parts/dependency/dependency.ts';
 import { backendsOf } from '../../parts/pipeline.ts';
 import { survivesKill } from '../../parts/promises.ts';
 import { nodesNamed } from '../../parts/validation.ts';

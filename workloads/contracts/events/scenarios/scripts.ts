@@ -3,7 +3,7 @@
 import { milliseconds, seconds } from '#harness/core/model/define';
 import type { Completion, NodeId } from '#harness/core/model/types';
 import { needsHook, needsPromise } from '../../parts/definition.ts';
-import { type Dependency, degrade } from '../../parts/dependency.ts';
+import { type Dependency, degrade } from '../../parts/dependency/dependency.ts';
 import { isOk } from '../../parts/history.ts';
 import { noiseOf } from '../../parts/limits.ts';
 import { backendsOf, mute, takeDown } from '../../parts/pipeline.ts';

@@ -4,7 +4,7 @@ import { percent } from '#harness/core/measure/format';
 import { seconds } from '#harness/core/model/define';
 import type { JsonObject, Nanos } from '#harness/core/model/types';
 import type { ScenarioDefinition } from '../../parts/definition.ts';
-import { type Dependency, degrade, requestsTo } from '../../parts/dependency.ts';
+import { type Dependency, degrade, requestsTo } from '../../parts/dependency/dependency.ts';
 import { transitMargin } from '../../parts/limits.ts';
 import { noteOverload } from '../../parts/overload.ts';
 import type { Promises } from '../options.ts';

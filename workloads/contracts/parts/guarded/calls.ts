@@ -6,10 +6,10 @@ import type { History, Nanos, Operation } from '#harness/core/model/types';
 import { groupBy } from '#harness/core/util/groups';
 import { countWhile } from '#workloads/lib/sorted';
 import { statusOf } from '../completions.ts';
-import { type Dependency, requestsDuring, requestsTo } from '../dependency.ts';
+import { type Dependency, requestsDuring, requestsTo } from '../dependency/dependency.ts';
 import { indicesOf, injected } from '../history.ts';
 import { faultSpanOf, overlapsAny } from '../intervals.ts';
-import { keysOf, namesIn } from '../keys.ts';
+import { keysOf, namesIn } from '../dependency/keys.ts';
 import { noiseOf } from '../limits.ts';
 import { remembered } from '../remembered.ts';
 

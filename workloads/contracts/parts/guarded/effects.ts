@@ -6,8 +6,8 @@ import { type StubExchange, wasServed } from '#harness/core/measure/stub-traffic
 import { milliseconds } from '#harness/core/model/define';
 import type { Checker } from '#harness/core/model/verdict';
 import type { Candidate, Given } from '../definition.ts';
-import { type Dependency, nameOf } from '../dependency.ts';
-import { isServerError } from '../statuses.ts';
+import { type Dependency, nameOf } from '../dependency/dependency.ts';
+import { isServerError } from '../dependency/statuses.ts';
 import { callsOf, slackOf, wasAnswered, wentThrough } from './calls.ts';
 import { hasAny } from './scenario.ts';
 

@@ -4,7 +4,7 @@ import { succeeded } from '#harness/core/measure/outcomes';
 import { stubExchangesOf } from '#harness/core/measure/stub-traffic';
 import type { Nanos, Operation } from '#harness/core/model/types';
 import { abstained, type Checker, invalid, unknown, valid } from '#harness/core/model/verdict';
-import { type Dependency, nameOf, requestsDuring, requestsTo } from '../dependency.ts';
+import { type Dependency, nameOf, requestsDuring, requestsTo } from '../dependency/dependency.ts';
 import { slackOf, wasAnswered } from './calls.ts';
 
 const name = 'isolation';

@@ -4,7 +4,7 @@ import type { History, Invocation, Nanos, NodeId, Operation } from '#harness/cor
 import type { ContractService } from '#harness/service/contracts/contract';
 import { isRateLimited } from '../completions.ts';
 import { isOk } from '../history.ts';
-import { createNames } from '../keys.ts';
+import { createNames } from '../dependency/keys.ts';
 import { breakerOf, untilHalfOpen } from './scenario.ts';
 
 interface NewWork {

@@ -3,7 +3,7 @@ import { wasServed } from '#harness/core/measure/stub-traffic';
 import type { RecoveryControls } from '#harness/core/model/steps';
 import type { Invocation, Operation } from '#harness/core/model/types';
 import type { Given } from '../definition.ts';
-import { type Dependency, nameOf, requestsTo } from '../dependency.ts';
+import { type Dependency, nameOf, requestsTo } from '../dependency/dependency.ts';
 import { errorOf, isOk, successesOf } from '../history.ts';
 import { callsOf, rateLimited, wentThrough } from './calls.ts';
 import { completeNewWork } from './new-work.ts';

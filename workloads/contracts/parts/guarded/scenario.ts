@@ -8,9 +8,9 @@ import type { Invocation, JsonObject, Nanos, NodeId, Operation } from '#harness/
 import type { ContractService } from '#harness/service/contracts/contract';
 import { isRateLimited } from '../completions.ts';
 import type { Call, Given, Need, ScenarioDefinition } from '../definition.ts';
-import { type Dependency, degrade, nameOf, promisesOf, requestsTo, tryThrough } from '../dependency.ts';
-import { createNames, keysOf } from '../keys.ts';
-import { isServerError } from '../statuses.ts';
+import { type Dependency, degrade, nameOf, promisesOf, requestsTo, tryThrough } from '../dependency/dependency.ts';
+import { createNames, keysOf } from '../dependency/keys.ts';
+import { isServerError } from '../dependency/statuses.ts';
 import { tryOut } from '../try-out.ts';
 import { type Burst, burstsOf, callsOf, type GuardedCall, rateLimited, slackOf, wentThrough } from './calls.ts';
 import { attemptsPerCall, notingUnfinished } from './waiting.ts';

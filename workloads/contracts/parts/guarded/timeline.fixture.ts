@@ -3,7 +3,7 @@ import { type Draft, fail, ok } from '#checkers/lib/history.fixture';
 import type { JsonObject, NodeEvent } from '#harness/core/model/types';
 import type { Random } from '#harness/core/util/random';
 import { countWhile } from '#workloads/lib/sorted';
-import { createNames } from '../keys.ts';
+import { createNames } from '../dependency/keys.ts';
 import { delayOf, type Parts, request, stubFault } from './model.fixture.ts';
 
 /** A call that has arrived at the guard. */

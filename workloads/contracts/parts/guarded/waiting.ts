@@ -5,7 +5,7 @@ import { seconds } from '#harness/core/model/define';
 import { type StepControls, untestedNote } from '#harness/core/model/steps';
 import type { History, Nanos, Operation } from '#harness/core/model/types';
 import type { ContractService } from '#harness/service/contracts/contract';
-import { type Dependency, promisesOf } from '../dependency.ts';
+import { type Dependency, promisesOf } from '../dependency/dependency.ts';
 import { notesOf } from '../limits.ts';
 import { drawsSituations } from '../sequences/rounds.ts';
 import { unfinishedNote } from '../unpromised.ts';

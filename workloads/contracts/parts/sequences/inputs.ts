@@ -2,7 +2,7 @@
 import { milliseconds } from '#harness/core/model/define';
 import type { Nanos } from '#harness/core/model/types';
 import type { Random } from '#harness/core/util/random';
-import { serverErrors } from '../statuses.ts';
+import { serverErrors } from '../dependency/statuses.ts';
 
 export const drawServerError = (random: Random): number => random.pick(serverErrors);
 

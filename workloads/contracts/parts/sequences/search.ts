@@ -6,7 +6,7 @@ import type { Checker, Verdict } from '#harness/core/model/verdict';
 import { isKnown } from '#harness/core/test/known';
 import { groupsOf } from '#harness/core/util/groups';
 import { injected } from '../history.ts';
-import { createNames } from '../keys.ts';
+import { createNames } from '../dependency/keys.ts';
 import { mayBeCanceled } from './cancellation.ts';
 import type { Sequences } from './definition.ts';
 import { describeDisturbance } from './disturbance.ts';

@@ -4,7 +4,7 @@ import type { Connection } from '#harness/core/model/target';
 import type { Completion, Invocation, Nanos, NodeId } from '#harness/core/model/types';
 import { HarnessError } from '#harness/core/util/errors';
 import { contextOf, perRun } from '#harness/service/context';
-import { overHttp, type SessionOptions } from '#harness/service/http-session';
+import { overHttp, type SessionOptions } from '#harness/service/http/session';
 import { mistake, preview } from '#harness/service/mistakes';
 import { describeThrown } from '#harness/service/thrown';
 import type { ContractCall, WithSession } from '../client.ts';

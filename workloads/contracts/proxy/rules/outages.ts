@@ -6,8 +6,8 @@ import type { Fault, History, Json, Nanos, Operation } from '#harness/core/model
 import type { Checker } from '#harness/core/model/verdict';
 import { groupBy } from '#harness/core/util/groups';
 import { ascending, countWhile } from '#workloads/lib/sorted';
-import { countBefore, requestsTo } from '../../parts/dependency.ts';
-import { callsOf, type Forwarded, forwardedTo, shownBy } from '../../parts/forwarding.ts';
+import { countBefore, requestsTo } from '../../parts/dependency/dependency.ts';
+import { callsOf, type Forwarded, forwardedTo, shownBy } from '../../parts/dependency/forwarding.ts';
 import { endOf } from '../../parts/history.ts';
 import { calledIn, faultSpanOf, loneCalls, overlapsAny } from '../../parts/intervals.ts';
 import { limit } from '../../parts/limits.ts';

@@ -3,7 +3,7 @@ import { atLeastProbability, atMostProbability } from '#checkers/lib/binomial';
 import type { Interval } from '#harness/core/measure/phases';
 import type { Fault, Nanos, Operation } from '#harness/core/model/types';
 import { abstained, type Checker, invalid, measured, valid } from '#harness/core/model/verdict';
-import { forwardedTo, shownBy } from '../../parts/forwarding.ts';
+import { forwardedTo, shownBy } from '../../parts/dependency/forwarding.ts';
 import { endOf } from '../../parts/history.ts';
 import { loneCalls, never, overlapsAny, spanOf } from '../../parts/intervals.ts';
 import { limit, transitMargin } from '../../parts/limits.ts';

@@ -3,8 +3,8 @@ import { type StubExchange, wasServed } from '#harness/core/measure/stub-traffic
 import { milliseconds, seconds } from '#harness/core/model/define';
 import type { Nanos, Operation } from '#harness/core/model/types';
 import { needsPromise } from '../../parts/definition.ts';
-import { requestsTo } from '../../parts/dependency.ts';
-import { latencyOf } from '../../parts/forwarding.ts';
+import { requestsTo } from '../../parts/dependency/dependency.ts';
+import { latencyOf } from '../../parts/dependency/forwarding.ts';
 import { checksOf, earlyRemoval, isRepeated } from '../rules/health-checks.ts';
 import { callsPerBackend } from '../rules/outages.ts';
 import { ownCheckPath, type Pool, removalTime, scenario } from './scenario.ts';

@@ -4,8 +4,8 @@ import type { InjectedFault, StepControls } from '#harness/core/model/steps';
 import type { JsonObject, Nanos, Operation } from '#harness/core/model/types';
 import { groupsOf } from '#harness/core/util/groups';
 import type { Need, ScenarioDefinition } from '../../parts/definition.ts';
-import { degrade, stubsOf } from '../../parts/dependency.ts';
-import { callerThrough, callsOf, forwardedTo } from '../../parts/forwarding.ts';
+import { degrade, stubsOf } from '../../parts/dependency/dependency.ts';
+import { callerThrough, callsOf, forwardedTo } from '../../parts/dependency/forwarding.ts';
 import type { Promises } from '../options.ts';
 import { callsPerBackend, isSpread } from '../rules/outages.ts';
 

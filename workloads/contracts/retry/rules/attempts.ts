@@ -4,7 +4,7 @@ import { milliseconds, seconds } from '#harness/core/model/define';
 import type { History, Nanos } from '#harness/core/model/types';
 import { callsOf, followsSuccesses, type GuardedCall, slackOf } from '../../parts/guarded/calls.ts';
 import { remembered } from '../../parts/remembered.ts';
-import { isServerError } from '../../parts/statuses.ts';
+import { isServerError } from '../../parts/dependency/statuses.ts';
 import type { Kind, Promises } from '../options.ts';
 
 export interface Attempt {

@@ -11,7 +11,7 @@ import type { Given, Need } from '../../parts/definition.ts';
 import { callsOf, followsSuccesses, slackOf, wasAnswered } from '../../parts/guarded/calls.ts';
 import { breakerOf, hasAny, narrowerListHint } from '../../parts/guarded/scenario.ts';
 import { transitMargin } from '../../parts/limits.ts';
-import { isClientError } from '../../parts/statuses.ts';
+import { isClientError } from '../../parts/dependency/statuses.ts';
 import type { Promises } from '../options.ts';
 import { type Attempt, attemptsOf, failedWith, honoredWait, isPrompt } from './attempts.ts';
 import { delayAt } from './pauses.ts';

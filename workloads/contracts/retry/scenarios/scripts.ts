@@ -3,7 +3,7 @@ import { milliseconds, seconds } from '#harness/core/model/define';
 import { untestedNote } from '#harness/core/model/steps';
 import type { JsonObject } from '#harness/core/model/types';
 import { type Given, needsOperation, needsPromise } from '../../parts/definition.ts';
-import { nameOf, requestsTo } from '../../parts/dependency.ts';
+import { nameOf, requestsTo } from '../../parts/dependency/dependency.ts';
 import { delayed } from '../../parts/guarded/answers.ts';
 import { type GuardedCall, wasAnswered } from '../../parts/guarded/calls.ts';
 import { breakerOf, type Caller, failures, manyCalls, scenario } from '../../parts/guarded/scenario.ts';

@@ -1,8 +1,8 @@
 /** Sends one HTTP request: with `fetch`, or with a faster transport if that does the same. Neither follows redirects. */
 
-import type { Connection } from '../core/model/target.ts';
-import { defined } from '../core/util/defined.ts';
-import { type Dispatcher, poolOf, viaPool } from './http-pool.ts';
+import type { Connection } from '../../core/model/target.ts';
+import { defined } from '../../core/util/defined.ts';
+import { type Dispatcher, poolOf, viaPool } from './pool.ts';
 
 export type HttpHeaders = Readonly<Record<string, string>>;
 

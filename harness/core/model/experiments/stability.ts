@@ -2,7 +2,7 @@
  * The stability map shows whether goodput recovers after a trigger, for each combination of load and trigger duration.
  * An overload that outlasts its trigger is a metastable failure (Bronson et al., HotOS 2021).
  */
-import type { JsonObject, Nanos } from './types.ts';
+import type { JsonObject, Nanos } from '../types.ts';
 
 export interface StabilityField {
   /** `back`: goodput recovered. `away`: it did not. `overloaded`: most calls fail even without a trigger. */

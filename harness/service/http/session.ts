@@ -4,18 +4,18 @@
  * A wrong `ok` or `fail` leads to a wrong verdict, so the outcome depends on every request that the operation sent, not only
  * on the last response. Anything uncertain is `info`.
  */
-import { truncate } from '../core/measure/format.ts';
-import { errorKinds, hasErrorKind } from '../core/measure/outcomes.ts';
-import type { StubLog } from '../core/model/stack/stub.ts';
-import type { Connection } from '../core/model/target.ts';
-import type { Completion, Json, NodeId } from '../core/model/types.ts';
-import type { RequestRecorder } from '../core/trace/trace.ts';
-import { defined } from '../core/util/defined.ts';
-import { type DurationText, toMillis } from '../core/util/duration.ts';
-import { classify, type Failure, StatusError } from './http-errors.ts';
-import { requestsOver } from './http-methods.ts';
-import { type Exchange, notesOf, setsNewCookie } from './http-notes.ts';
-import { type Credentials, type Hop, type Navigation, navigate, type Visitor } from './http-redirects.ts';
+import { truncate } from '../../core/measure/format.ts';
+import { errorKinds, hasErrorKind } from '../../core/measure/outcomes.ts';
+import type { StubLog } from '../../core/model/stack/stub.ts';
+import type { Connection } from '../../core/model/target.ts';
+import type { Completion, Json, NodeId } from '../../core/model/types.ts';
+import type { RequestRecorder } from '../../core/trace/trace.ts';
+import { defined } from '../../core/util/defined.ts';
+import { type DurationText, toMillis } from '../../core/util/duration.ts';
+import { classify, type Failure, StatusError } from './errors.ts';
+import { requestsOver } from './methods.ts';
+import { type Exchange, notesOf, setsNewCookie } from './notes.ts';
+import { type Credentials, type Hop, type Navigation, navigate, type Visitor } from './redirects.ts';
 import {
   type HttpHeaders,
   type HttpRequest,
@@ -24,11 +24,11 @@ import {
   type Reply,
   sendPlain,
   viaFetch,
-} from './http-request.ts';
-import { parsePublicUrl, type Site, siteOf } from './http-site.ts';
-import { bodyText, observeResponse } from './http-trace.ts';
-import { refuseUnknownKeys } from './mistakes.ts';
-import { stubLogOf } from './stubs/stubs.ts';
+} from './request.ts';
+import { parsePublicUrl, type Site, siteOf } from './site.ts';
+import { bodyText, observeResponse } from './trace.ts';
+import { refuseUnknownKeys } from '../mistakes.ts';
+import { stubLogOf } from '../stubs/stubs.ts';
 
 /** Requests to the client's node. Each one throws unless the status is 2xx. A type argument describes the response body. */
 export interface HttpRequests {

@@ -9,10 +9,10 @@ import type { History, Invocation, JsonObject, Nanos, Operation } from '#harness
 import { Refusal } from '#harness/core/util/errors';
 import type { ContractService } from '#harness/service/contracts/contract';
 import { mistake, suggestion } from '#harness/service/mistakes';
-import { countWhile } from '../../lib/sorted.ts';
-import { endOf } from './history.ts';
-import { remembered } from './remembered.ts';
-import { tryOut } from './try-out.ts';
+import { countWhile } from '#workloads/lib/sorted';
+import { endOf } from '../history.ts';
+import { remembered } from '../remembered.ts';
+import { tryOut } from '../try-out.ts';
 
 /** A stub or a group of them, or one of their routes. These are options of the nemesis `dependency`. */
 export type Dependency = { readonly target: string; readonly route?: string };

@@ -5,13 +5,13 @@ import type { StepControls } from '#harness/core/model/steps';
 import type { History, Invocation, Nanos, Operation } from '#harness/core/model/types';
 import { groupBy, groupsOf } from '#harness/core/util/groups';
 import { mistake } from '#harness/service/mistakes';
-import { ascending, countWhile, maxOf } from '../../lib/sorted.ts';
+import { ascending, countWhile, maxOf } from '#workloads/lib/sorted';
 import { type Dependency, requestsTo, tryThrough } from './dependency.ts';
-import { isOk } from './history.ts';
-import { calledIn, never } from './intervals.ts';
+import { isOk } from '../history.ts';
+import { calledIn, never } from '../intervals.ts';
 import { createNames, keysOf, requireKey } from './keys.ts';
-import type { Measurement } from './limits.ts';
-import { noiseOf } from './limits.ts';
+import type { Measurement } from '../limits.ts';
+import { noiseOf } from '../limits.ts';
 
 export interface Forwarded extends StubExchange {
   readonly call: Operation;

@@ -1,9 +1,9 @@
 /** `get`, `post` and their like: how they encode a body and read the response. */
-import { parseExactly, withPlainDigits, writeBigInts } from '../core/history/exact-json.ts';
-import type { Json } from '../core/model/types.ts';
-import { StatusError } from './http-errors.ts';
-import { type HttpHeaders, mergeHeaders, type Reply } from './http-request.ts';
-import type { HttpRequests } from './http-session.ts';
+import { parseExactly, withPlainDigits, writeBigInts } from '../../core/history/exact-json.ts';
+import type { Json } from '../../core/model/types.ts';
+import { StatusError } from './errors.ts';
+import { type HttpHeaders, mergeHeaders, type Reply } from './request.ts';
+import type { HttpRequests } from './session.ts';
 
 export function requestsOver(
   send: (path: string, request: RequestInit) => Promise<Reply>,

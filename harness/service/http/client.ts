@@ -1,8 +1,8 @@
 /** A client for HTTP services, in which the user maps each action of a workload to requests. */
-import { promisedClient } from '../core/model/define.ts';
-import type { ClientFactory } from '../core/model/target.ts';
-import type { Completion, Invocation, Json } from '../core/model/types.ts';
-import { type HttpOptions, type HttpRequests, overHttp, sessionOptions } from './http-session.ts';
+import { promisedClient } from '../../core/model/define.ts';
+import type { ClientFactory } from '../../core/model/target.ts';
+import type { Completion, Invocation, Json } from '../../core/model/types.ts';
+import { type HttpOptions, type HttpRequests, overHttp, sessionOptions } from './session.ts';
 
 /** The argument of an action: the operation to perform, and the functions that send requests. */
 export interface HttpOperation extends HttpRequests, Omit<Invocation, 'key'> {

@@ -2,9 +2,9 @@
  * Sends a request straight to the connection pool of `fetch`, whose web streams take most of a busy controller's CPU time. The
  * headers and the errors are those of `fetch`.
  */
-import type { PlainRequest } from '../core/model/target.ts';
-import { responseText } from '../worlds/common/response-text.ts';
-import type { HttpHeaders, Reply } from './http-request.ts';
+import type { PlainRequest } from '../../core/model/target.ts';
+import { responseText } from '../../worlds/common/response-text.ts';
+import type { HttpHeaders, Reply } from './request.ts';
 
 export interface Dispatcher {
   dispatch(options: { readonly headers: HttpHeaders; readonly body?: unknown }, handler: object): boolean;

@@ -1,10 +1,10 @@
 /** Maps the address under which an application knows itself into the run. No connection is ever made to that address. */
 
-import { serviceOf } from '../core/faults/topology.ts';
-import { closedAddress } from '../core/model/stack/closed-address.ts';
-import type { Connection } from '../core/model/target.ts';
-import type { NodeId } from '../core/model/types.ts';
-import { mistake, preview } from './mistakes.ts';
+import { serviceOf } from '../../core/faults/topology.ts';
+import { closedAddress } from '../../core/model/stack/closed-address.ts';
+import type { Connection } from '../../core/model/target.ts';
+import type { NodeId } from '../../core/model/types.ts';
+import { mistake, preview } from '../mistakes.ts';
 
 /** Where a request goes. The host of the URL is an address of the run. */
 export interface Place {

@@ -1,6 +1,6 @@
 /** What a failed HTTP request proves. The status decides, never the words of the body. */
-import type { ErrorKind } from '../core/model/types.ts';
-import type { Reply } from './http-request.ts';
+import type { ErrorKind } from '../../core/model/types.ts';
+import type { Reply } from './request.ts';
 
 export interface Failure {
   readonly message: string;

@@ -1,10 +1,10 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { Connection } from '../core/model/target.ts';
-import type { Completion } from '../core/model/types.ts';
-import { type HttpActions, httpClient } from './http-client.ts';
-import type { HttpOptions } from './http-session.ts';
+import type { Connection } from '../../core/model/target.ts';
+import type { Completion } from '../../core/model/types.ts';
+import { type HttpActions, httpClient } from './client.ts';
+import type { HttpOptions } from './session.ts';
 
 const stored = new Map<string, string>();
 const received: string[] = [];

@@ -1,6 +1,6 @@
 /** Reports a request and its response to the run's trace. */
-import type { RequestObserver } from '../core/trace/trace.ts';
-import type { Reply } from './http-request.ts';
+import type { RequestObserver } from '../../core/trace/trace.ts';
+import type { Reply } from './request.ts';
 
 /** Streams and files are not read, because that would consume them. */
 export function bodyText(body: RequestInit['body']): string | undefined {

@@ -1,6 +1,6 @@
 /** Notes what an operation's responses show and its result does not, such as a 404 that `get` turned into null. */
-import type { CompletionNotes } from '../core/model/types.ts';
-import type { HttpHeaders, Reply } from './http-request.ts';
+import type { CompletionNotes } from '../../core/model/types.ts';
+import type { HttpHeaders, Reply } from './request.ts';
 
 export interface Exchange {
   readonly url: URL;
