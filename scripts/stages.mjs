@@ -17,11 +17,6 @@ const labels = { passed: '✓ passed ', skipped: '– skipped', failed: '✕ FAI
  */
 export async function runStages(phases, selected) {
   const names = phases.flat().flatMap(Object.keys);
-  const unknown = selected.find((name) => !names.includes(name));
-  if (unknown !== undefined) {
-    console.error(`Unknown stage \`${unknown}\`. Choose from: ${names.join(', ')}.`);
-    process.exit(64);
-  }
   const isSelected = ([name]) => selected.length === 0 || selected.includes(name);
   const tally = createTally();
   const states = new Map();

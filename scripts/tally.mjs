@@ -9,7 +9,7 @@ export function createTally() {
       files.push(file);
       for (const failure of file.failures) console.log(`✕ ${failure}`);
     },
-    progress: () => `${files.length} test files done`,
+    progress: () => `${files.length} test files done, ${failures().length} tests failed`,
     /** What was skipped, and what failed. */
     remarks() {
       const lines = [];
