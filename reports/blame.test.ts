@@ -61,7 +61,7 @@ describe('stale reads before and during a partition', () => {
     ['the index', /<body.*<template/s.exec(renderIndex(suite))?.[0]],
     ['the headline of the page', /<header.*<\/header>/s.exec(renderFinding(finding, suite))?.[0]],
   ])('reports the earliest and blames no fault in %s', (_, text) => {
-    expect(text).toContain('Stale read: n2 returned k1 = 1 after 2 had replaced it.');
+    expect(text).toContain('Stale read: n2 returned 1 for k1, although it had already become 2.');
     expect(text).toContain('happens without faults: it was seen at 0.300 s, and the first fault began at 1.980 s.');
     expect(text).not.toMatch(/k8|cut off|the fault/);
   });

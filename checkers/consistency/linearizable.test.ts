@@ -35,7 +35,7 @@ describe('a register', () => {
     expect(names(verdict)).toEqual(['stale-read']);
     const [anomaly] = verdict.anomalies;
     expect(anomaly?.operations).toEqual([2, 1, 0]);
-    expect(anomaly?.because).toBe('Stale read: n3 returned k0 = 1 after 2 had replaced it.');
+    expect(anomaly?.because).toBe('Stale read: n3 returned 1 for k0, although it had already become 2.');
     const faults = [fault('partition', ['n3'], 30, 60, { what: '{n1 n2} | {n3}' })];
     const partitioned = linearizable({ model: 'cas-register' }).check(historyOf({ operations: stale, faults }));
     expect(partitioned.anomalies[0]?.because).toBe(anomaly?.because);

@@ -162,15 +162,16 @@ function wrongRead({ possibleStates, stale }: Refutation, operation: Operation):
   const isKnown = node !== unknownNode;
   if (!stale && !isKnown) return undefined;
   const reader = isKnown ? `${node} returned` : `client ${process} got`;
-  const value = JSON.stringify(completion.output);
-  const read = `${reader} ${key === undefined ? '' : `${key} = `}${truncate(value, maxValueLength)}`;
+  const value = truncate(JSON.stringify(completion.output), maxValueLength);
   const states = possibleStates.map((state) => truncate(state, maxValueLength));
   // With many concurrent writes, the list of possible values is too long to print.
   const current = states.length > 6 ? `${states.slice(0, 4).join(' or ')}, among others` : states.join(' or ');
   if (!stale) {
+    const read = `${reader} ${key === undefined ? '' : `${key} = `}${value}`;
     return `Not linearizable: ${read}, though it ${states.length > 1 ? 'could only be' : 'was'} ${current}.`;
   }
-  return `Stale read: ${read} after ${states.length > 2 ? 'later values' : current} had replaced it.`;
+  const since = states.length > 2 ? 'been overwritten' : `become ${current}`;
+  return `Stale read: ${reader} ${value}${key === undefined ? '' : ` for ${key}`}, although it had already ${since}.`;
 }
 
 /** Two truncated values may look the same, so this says how a long result differs from the state. */

@@ -138,7 +138,7 @@ const staleAfter = (...between: Draft[]) => {
 
 test('a stale read cites the acknowledged write, and not one that timed out', () => {
   expect(staleAfter(ok('write', 20, null, 4, 5))).toMatchObject({
-    because: 'Stale read: n1 returned 6 after 20 had replaced it.',
+    because: 'Stale read: n1 returned 6, although it had already become 20.',
     operations: [3, 2, 0],
     counterexample: { state: '20', blocked: [{ why: expect.stringMatching(/state 20$/) }] },
   });

@@ -1,4 +1,4 @@
-/** Derives a test's outcome, and the reason for it, from its runs. Every command gets its outcomes from here. */
+/** Derives a test's outcome, and the reason for it, from its runs. A search gets its outcome from `trials/results.ts`. */
 
 import {
   type KnownViolation,

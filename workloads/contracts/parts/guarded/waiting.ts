@@ -13,7 +13,7 @@ import { callsOf, wasAnswered } from './calls.ts';
 
 /** Node.js's `fetch` gives up after five minutes, which must not pass for the timeout of a breaker. */
 const longestRequest = seconds(240);
-/** With its backoff. A service without a timeout takes all of this, and runs its own timers meanwhile. */
+/** How long a client waits for each further attempt, with its backoff. A service without a timeout uses all of that time. */
 const longestRetry = seconds(600);
 const longestCall = seconds(24 * 3600);
 
