@@ -8,7 +8,7 @@ const service = defineService({
     image: 'node:lts-slim',
     mounts: [{ from: new URL('./app', import.meta.url), to: '/app' }],
     ports: [8080],
-    // Low thresholds, as docs/reference/generated-histories.md advises: a snapshot every 10 to 20 s, and no log kept.
+    // Low thresholds, as docs/reference/search.md advises: a snapshot every 10 to 20 s, and no log kept.
     command: ['/app/server', '-id', node, '-peers', nodes.join(), '-snapshot-every', '10s', '-trailing-logs', '0'],
     environment: { MUTANT: process.env.MUTANT ?? 'control', MARKERS: process.env.MARKERS ?? '0' },
     dataFolder: '/data',

@@ -21,7 +21,7 @@ const crashStates = {
 export const contractsPage = (): string =>
   page(
     'Contracts',
-    "A contract says which mechanism a service [implements](../guides/test-a-mechanism.md). Import its function from `pitchpole`. Durations are text, such as `'2s'`. Operations go into `client`, hooks into `hooks`, and each receives a [`ContractCall`](api.md#contractcall). Any `client` may also have [`open` and `close`](drivers.md#sessions). A [Node.js module](modules.md) exports them instead.",
+    "A contract says which mechanism a service [implements](../guides/tutorial.md). Import its function from `pitchpole`. Durations are text, such as `'2s'`. Operations go into `client`, hooks into `hooks`, and each receives a [`ContractCall`](api.md#contractcall). Any `client` may also have [`open` and `close`](drivers.md#sessions). A [Node.js module](modules.md) exports them instead.",
     table(['Option of a contract with hooks', 'Description'], membersOf(withHooks).map(row)),
     `Mechanisms: ${[...contracts.keys()].map(link).join(', ')}.`,
     ...[...contracts.values()].map(section),
@@ -30,7 +30,7 @@ export const contractsPage = (): string =>
 export const patternsPage = (): string =>
   page(
     'Failure patterns',
-    'Every failure pattern of the twenty mechanisms, and the scenarios that test [your implementation](../guides/test-a-mechanism.md) for it. A scenario is skipped if it lacks what it needs. `pitchpole explain PATTERN` adds the symptoms, causes and prevention.',
+    'Every failure pattern of the twenty mechanisms, and the scenarios that test [your implementation](../guides/tutorial.md) for it. A scenario is skipped if it lacks what it needs. `pitchpole explain PATTERN` adds the symptoms, causes and prevention.',
     ...[...contracts.values()].map(({ mechanism, patterns, store }) =>
       paragraphs(
         `## ${code(mechanism)}`,

@@ -1,6 +1,7 @@
 /**
  * Tests the CI examples in the docs without GitHub, GitLab or Kubernetes: it parses their YAML and runs their pitchpole commands,
- * first for each shard and then for the report. platforms/kubernetes.release.test.ts runs the Kubernetes example on a real cluster.
+ * first for each shard and then for the report. nightly/jobs.release.test.ts also runs their search, and
+ * platforms/kubernetes.soak.test.ts the Kubernetes example on a real cluster.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -10,6 +11,8 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { runCli } from '../../cli/testing/run-cli.ts';
 import { readSuite } from '../../harness/histories/store.ts';
+import { withoutSearch } from '../cli/nightly/pipeline.ts';
+import { examplesOf } from '../testing/page.ts';
 import { root } from '../testing/program.ts';
 
 let folder = '';
@@ -32,6 +35,15 @@ const mergeCommand = /`(npx pitchpole merge \/results[^`]+)`/.exec(page)?.[1] ??
 const podCommand = `npx pitchpole ${/args: \[(.*)\]/.exec(kubernetes?.text ?? '')?.[1]?.replace(/[,()]/g, '')}`;
 /** The pitchpole commands of an example: the one for each shard, then the one for the report. */
 const commandsOf = (text = ''): string[] => text.match(/(npx |exec \S+)pitchpole [^\n|]+/g) ?? [];
+
+it.each([
+  ['GitHub', commandsOf(github?.text)[0]],
+  ['GitLab', commandsOf(gitlab?.text)[0]],
+  ['Kubernetes', podCommand],
+  ['tutorial', commandsOf(examplesOf('tutorial.md', 'yaml')[0])[0]],
+])('the %s job searches, and goes on after a failure', (_, command) => {
+  expect(command).toContain('run -w sim --search 1h --keep-going ');
+});
 
 it('the GitLab example uses an image that has npm', () => {
   expect(gitlab?.parsed).toMatchObject({ default: { image: expect.stringMatching(/^node:2\d$/) } });
@@ -75,7 +87,7 @@ it.each([
 ])('the %s example runs four shards and merges them', async (_, file, [part = '', report = ''], variablesOf) => {
   expect(file?.parsed).toBeTypeOf('object');
   const paste = async (command: string, variables: Record<string, string>) => {
-    const here = command
+    const here = withoutSearch(command)
       .replaceAll('/results', 'results')
       .replace('$' + '{{ matrix.shard }}', '$JOB')
       .replace(/--seeds.20/, '--seeds 4');

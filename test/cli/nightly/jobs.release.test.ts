@@ -61,6 +61,8 @@ beforeAll(async () => {
   cpSync(join(root, 'test/compatibility/project/limiter.mjs'), join(project, 'limiter.mjs'));
   cpSync(join(root, 'test/compatibility/project/contract.config.ts'), join(project, 'pitchpole.config.ts'));
   await commit('contract');
+  cpSync(join(root, 'examples/raft'), project, { recursive: true });
+  await commit('cluster');
 }, timeout);
 
 function cloneOf(branch: string): string {
@@ -83,6 +85,19 @@ describe.each([
   ['GitLab', onGitlab],
   ['Kubernetes', onKubernetes],
 ])('on %s', (_, runJobs) => {
+  test('a cluster is searched', { timeout }, async () => {
+    const morning = await runJobs({
+      caches: new Map(),
+      night: 1,
+      shards: 2,
+      search: '20s',
+      checkOut: () => cloneOf('cluster'),
+      execute: (command, folder, variables) =>
+        shell(command, folder, { ...variables, PITCHPOLE_GREP: 'generated', PITCHPOLE_SHRINK_FOR: '0' }),
+    });
+    expect(reportOf(morning, 'stale-read').findings[0]?.flaws[0]?.search?.failures).not.toEqual([]);
+  });
+
   test('a contract is tested on 20 seeds', { timeout }, async () => {
     const narrow = { PITCHPOLE_GREP: 'limiter/false-limiting', PITCHPOLE_SCENARIO: 'user-returns' };
     const morning = await runJobs({

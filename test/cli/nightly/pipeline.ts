@@ -12,6 +12,8 @@ export interface Pipeline {
   readonly night: number;
   /** In place of the guide's four. */
   readonly shards: number;
+  /** In place of the guide's hour. Without it, the flags of the search and the simulator are removed. */
+  readonly search?: string;
   /** Returns a new folder with the project. */
   checkOut(): string;
   execute(command: string, folder: string, variables: Variables): Promise<Omit<Morning, 'folder'>>;
@@ -37,12 +39,18 @@ const [github = '', gitlab = '', kubernetes = ''] = [...page.matchAll(/^```yaml\
   ([, text]) => text,
 );
 
+/** Edits a job as the guide says for tests that are not searched. */
+export const withoutSearch = (job: string): string => job.replace(/-w,? sim,? --search,? 1h,? --keep-going,? /, '');
+
+const adapted = (job: string, search: string | undefined): string =>
+  search === undefined ? withoutSearch(job) : job.replace('1h', search);
+
 export async function onGithub(pipeline: Pipeline): Promise<Morning> {
-  const { caches, night, shards, checkOut, execute } = pipeline;
+  const { caches, night, shards, search, checkOut, execute } = pipeline;
   const artifacts = new Map<string, string>();
   const job = async (id: string, shard = 0): Promise<Morning> => {
     const values: Record<string, number> = { 'matrix.shard': shard, 'github.run_id': night, 'github.run_attempt': 1 };
-    const text = github
+    const text = adapted(github, search)
       .replace('}}/4', `}}/${shards}`)
       .replace(/\$\{\{ (\S+) \}\}/g, (_, name: string) => String(values[name]));
     const steps: GithubStep[] = parse(text).jobs[id].steps;
@@ -70,8 +78,8 @@ export async function onGithub(pipeline: Pipeline): Promise<Morning> {
   return job('report');
 }
 
-export async function onGitlab({ caches, night, shards, checkOut, execute }: Pipeline): Promise<Morning> {
-  const { shard, report } = parse(gitlab.replace('$CI_COMMIT_REF_SLUG', 'main'));
+export async function onGitlab({ caches, night, shards, search, checkOut, execute }: Pipeline): Promise<Morning> {
+  const { shard, report } = parse(adapted(gitlab, search).replace('$CI_COMMIT_REF_SLUG', 'main'));
   const folder = checkOut();
   for (let index = 1; index <= shards; index++) {
     const own = checkOut();
@@ -88,9 +96,9 @@ export async function onGitlab({ caches, night, shards, checkOut, execute }: Pip
 }
 
 /** One checkout stands for the image, and its subfolder `results` for the volume. */
-export async function onKubernetes({ night, shards, checkOut, execute }: Pipeline): Promise<Morning> {
-  const [{ command, args, env }] = parse(kubernetes.replace('auto/4', `auto/${shards}`)).spec.jobTemplate.spec.template
-    .spec.containers;
+export async function onKubernetes({ night, shards, search, checkOut, execute }: Pipeline): Promise<Morning> {
+  const cronJob = parse(adapted(kubernetes, search).replace('auto/4', `auto/${shards}`));
+  const [{ command, args, env }] = cronJob.spec.jobTemplate.spec.template.spec.containers;
   const [merge = ''] = /npx pitchpole merge \/results[^`]+/.exec(page) ?? [];
   const inShell = (text: string): string => text.replaceAll('/results/', 'results/').replace(/\$\((\w+)\)/g, '$$$1');
   const job = `night-${night}`;

@@ -32,12 +32,6 @@ const runWith = (file: string): string => `$(basename $(dirname ${newest(file)})
 const nodeFor = (workload: string): string =>
   `printf '#!/bin/sh\\nexec python3 %s/examples/process/node.py ${workload}\\n' "$PWD" > node && chmod +x node`;
 
-const findsKintosRace = {
-  before: "npm pkg set scripts.test='sh requests.sh'",
-  exit: 1,
-  shows: /finding race\/suite\.PATCH \/v1\/buckets\/:id/,
-};
-
 const interrupted = {
   meanwhile: { at: /elapsed/, act: (_, pressCtrlC) => pressCtrlC() },
   exit: 130,
@@ -67,9 +61,15 @@ const doubleCharge = {
 
 export const checks: Readonly<Record<string, readonly Check[]>> = {
   '../../README.md': [
+    { command: 'npm ci', in: '../pitchpole' },
+    {
+      command: 'npx pitchpole run kv/generated --config examples/raft/pitchpole.config.ts -w sim --search 1m',
+      in: '../pitchpole',
+      exit: 1,
+      shows: /Stale read.*The nodes at that time.*shrunk {2}to/s,
+    },
     { command: 'npm ci && npx pitchpole run', in: '../pitchpole', shows: /\d+ PASS\b.* runs/ },
     { command: 'npm cit', exempt: 'test/package/node-24.release.test.ts runs it.' },
-    { command: 'PITCHPOLE_INSTALL=1 npm cit', exempt: 'It changes the machine, and CI runs it on every commit.' },
     {
       command: 'cp ../pitchpole/pitchpole-*.tgz . && npm install --save-dev ./pitchpole-*.tgz',
       before: 'cd ../pitchpole && npm pack --ignore-scripts',
@@ -79,44 +79,6 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
       command: 'git add --force pitchpole-*.tgz package.json package-lock.json',
       before: 'git init',
       after: 'git ls-files | grep tgz',
-    },
-    {
-      command: 'npx pitchpole new kv --implements consensus --compose compose.yaml',
-      in: 'raft',
-      after: 'npx pitchpole run --list | grep kv/split-brain',
-    },
-    {
-      command: 'npx pitchpole run kv/generated -w sim --search 10m',
-      in: 'raft',
-      exit: 1,
-      shows: /Stale read.*The nodes at that time.*shrunk {2}to/s,
-    },
-    {
-      command: 'npx pitchpole replay <shrunk>',
-      in: 'raft',
-      fill: newest('*.shrunk.*.jsonl'),
-      exit: 1,
-      shows: /Stale read/,
-    },
-    {
-      command: 'npx pitchpole replay <original> --seeds 50',
-      in: 'raft',
-      before: `sed -i "s/process.env.FIXED === '1'/true/" app/raft.mjs`,
-      fill: originalOfShrunk,
-      shows: /\b0 of 50 trials failed/,
-    },
-    { command: 'npx pitchpole run -- npm test', ...findsKintosRace },
-    {
-      command: 'npx pitchpole explain consensus/split-brain',
-      in: '../pitchpole',
-      shows: /pitchpole replay consensus\/split-brain/,
-    },
-    {
-      command: 'npx pitchpole run redis --system-config redis.conf',
-      in: '../pitchpole',
-      before: "echo 'appendonly no' > redis.conf",
-      exit: 1,
-      shows: /Writes lost on power loss +[1-9][\d,]* of /,
     },
   ],
 
@@ -232,7 +194,7 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     { command: 'npx pitchpole mutate store', shows: /^store: 100%/m },
   ],
 
-  // The page offers `-w sim` itself. The README's commands run `races` on containers.
+  // The page offers `-w sim` itself. The guide on suites runs `races` on containers.
   'races.md': [
     {
       command: 'BUG=idempotency npx pitchpole run shop/races',
@@ -266,7 +228,7 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     },
   ],
 
-  'reports.md': [
+  '../reference/reports.md': [
     {
       command: 'npx pitchpole serve',
       before: 'npx pitchpole run lock/starvation --seeds 1',
@@ -281,7 +243,7 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     },
   ],
 
-  '../reference/search.md': [
+  '../reference/seeds.md': [
     { command: 'npx pitchpole run consensus/unsynced-log --fault-plan severe --seeds 100000', ...interrupted },
     { command: 'npx pitchpole run --resume', ...interrupted },
     { command: 'npx pitchpole run --resume <id>', fill: runWith('progress.json'), ...interrupted },
@@ -346,7 +308,7 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     { command: 'npx pitchpole run db/none', ...passes('db/none') },
     { command: 'npx pitchpole run db/pause', ...passes('db/pause') },
   ],
-  'test-a-cluster.md': [
+  '../../examples/etcd/README.md': [
     { command: 'cp node_modules/pitchpole/examples/etcd/* .' },
     { command: 'sh build.sh 3.5.21' },
     {
@@ -355,7 +317,7 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
       exit: 1,
       shows: /Stale read.*The nodes at that time.*shrunk {2}to/s,
     },
-    { command: 'npx pitchpole replay <history>', fill: newest('*.shrunk.*.jsonl'), exit: 1, shows: /Stale read/ },
+    { command: 'npx pitchpole replay <shrunk>', fill: newest('*.shrunk.*.jsonl'), exit: 1, shows: /Stale read/ },
     { command: 'sh build.sh 3.5.36' },
     {
       command: 'npx pitchpole replay <original> --seeds 50',
@@ -363,11 +325,6 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
       narrow: '--seeds 10',
       shows: /\b0 of 10 trials failed/,
     },
-    {
-      command: 'npx pitchpole convert <history> --to steps --output stale-read.steps.yaml',
-      fill: newest('*.shrunk.*.jsonl'),
-    },
-    { command: 'npx pitchpole run stale-read.steps.yaml -w sim', narrow: '--seeds 5', shows: /\b0 of 5 trials failed/ },
   ],
 
   'test-from-go.md': [
@@ -391,19 +348,14 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     },
   ],
 
-  'test-a-mechanism.md': [
-    { command: 'cp node_modules/pitchpole/examples/raft/app/* .' },
-    { command: 'docker build -t kv .' },
-    { command: 'npx pitchpole new kv --implements consensus', after: 'test -s pitchpole.config.ts' },
-    { command: 'npx pitchpole run kv --list', shows: /leader-in-minority +4 s/ },
-    { command: 'npx pitchpole run kv/split-brain', exit: 1, shows: /✕ leader-in-minority: Stale read/ },
-    { command: 'docker build -t kv .' },
-    { command: 'npx pitchpole run kv', shows: /^5 PASS, 2 SKIPPED/m },
-    { command: 'cp -r node_modules/pitchpole/examples/raft .' },
-    { command: 'cd raft && npx pitchpole run kv/split-brain -w sim', exit: 1, shows: /shrunk +to \d+ of/ },
+  'test-a-suite.md': [
+    {
+      command: 'npx pitchpole run --budget 10m -- npm test',
+      before: "npm pkg set scripts.test='sh requests.sh'",
+      exit: 1,
+      shows: /finding race\/suite\.PATCH \/v1\/buckets\/:id/,
+    },
   ],
-
-  'test-a-suite.md': [{ command: 'npx pitchpole run --budget 10m -- npm test', ...findsKintosRace }],
 
   'test-an-application.md': [
     {
@@ -420,12 +372,41 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     },
   ],
 
-  'test-your-own-system.md': [
+  'test-with-a-workload.md': [
     { command: 'npx pitchpole new store', after: 'test -s pitchpole.config.ts' },
     { command: 'docker build -t store .' },
     { command: 'npx pitchpole run store/kill', exit: 1, shows: /store\/kill +FAIL \(violation\)/ },
     { command: 'docker build -t store .' },
     { command: 'npx pitchpole run', narrow: 'store/kill', ...passes('store/kill') },
     { command: 'npx pitchpole run store --sabotage', shows: /PASS \(sabotage caught\)/ },
+  ],
+
+  'tutorial.md': [
+    { command: 'cp -r node_modules/pitchpole/examples/raft/app node_modules/pitchpole/examples/raft/compose.yaml .' },
+    {
+      command: 'npx pitchpole new kv --implements consensus --compose compose.yaml',
+      after: 'test -s pitchpole.config.ts',
+    },
+    {
+      command: 'npx pitchpole run kv/generated -w sim --search 10m',
+      exit: 1,
+      shows: /Stale read.*The nodes at that time.*shrunk {2}to/s,
+    },
+    { command: 'npx pitchpole replay <shrunk>', fill: newest('*.shrunk.*.jsonl'), exit: 1, shows: /Stale read/ },
+    {
+      command: 'npx pitchpole replay <original> --seeds 50',
+      before: `echo ${originalOfShrunk} > original.txt`,
+      fill: '$(cat original.txt)',
+      exit: 1,
+      shows: /\b[1-9]\d* of 50 trials failed/,
+    },
+    {
+      command: 'npx pitchpole convert <original> --to steps --output stale-read.steps.yaml',
+      fill: '$(cat original.txt)',
+    },
+    { command: 'npx pitchpole run stale-read.steps.yaml -w sim --seeds 50', shows: /\b0 of 50 trials failed/ },
+    { command: 'npx pitchpole run kv/generated -w sim --search 1m', shows: /kv\/generated +PASS/ },
+    { command: 'npx pitchpole run kv --list', shows: /leader-in-minority +4 s/ },
+    { command: 'npx pitchpole run kv --build', shows: /^5 PASS, 2 SKIPPED/m },
   ],
 };

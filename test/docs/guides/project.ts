@@ -27,7 +27,7 @@ export function useProject(prepare: Prepare, imageNames: readonly string[] = [])
   afterAll(() => {
     if (folder === '') return;
     rmSync(dirname(folder), { recursive: true });
-    const built = ['api', 'worker', 'migrate'].map((service) => `${basename(folder)}-${service}`);
+    const built = ['api', 'worker', 'migrate', 'n1', 'n2', 'n3'].map((service) => `${basename(folder)}-${service}`);
     spawnSync('docker', ['rmi', ...built, ...images]);
   });
   return () => folder;

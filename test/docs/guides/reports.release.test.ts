@@ -1,4 +1,4 @@
 import { follow } from './follow.ts';
 import { linkPackage } from './project.ts';
 
-follow('reports.md', linkPackage);
+follow('../reference/reports.md', linkPackage);

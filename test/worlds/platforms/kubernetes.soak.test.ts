@@ -5,6 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import type { SuiteResult } from '#harness/core/model/finding';
 import { readSuite } from '#harness/histories/store';
+import { withoutSearch } from '../../cli/nightly/pipeline.ts';
 import { root } from '../../testing/program.ts';
 import { type Kubectl, startCluster } from './kubernetes/cluster.ts';
 import { openSandbox, type Sandbox } from './sandbox.ts';
@@ -18,7 +19,7 @@ interface Pod {
 }
 
 const page = readFileSync(join(root, 'docs/guides/continuous-integration.md'), 'utf8');
-const cronJob = /^apiVersion: batch.*?(?=^```)/ms.exec(page)?.[0] ?? '';
+const cronJob = withoutSearch(/^apiVersion: batch.*?(?=^```)/ms.exec(page)?.[0] ?? '');
 const mergeCommand = /`(npx pitchpole merge \/results[^`]+)`/.exec(page)?.[1] ?? '';
 const podSpec = parse(cronJob).spec.jobTemplate.spec.template.spec as { containers: [{ image: string }] };
 const patience = { timeout: 240_000, interval: 1000 };

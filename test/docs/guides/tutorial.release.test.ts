@@ -2,7 +2,9 @@ import { provideOfficialImages } from '../../examples/images.ts';
 import { follow } from './follow.ts';
 import { installPackage } from './project.ts';
 
-follow('test-a-cluster.md', async (folder) => {
+async function prepare(folder: string): Promise<void> {
   await provideOfficialImages('raft');
   installPackage(folder);
-});
+}
+
+follow('tutorial.md', prepare);

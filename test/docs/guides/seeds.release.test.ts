@@ -1,4 +1,4 @@
 import { follow } from './follow.ts';
 import { linkPackage } from './project.ts';
 
-follow('../reference/search.md', linkPackage);
+follow('../reference/seeds.md', linkPackage);

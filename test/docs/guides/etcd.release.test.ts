@@ -2,9 +2,7 @@ import { provideOfficialImages } from '../../examples/images.ts';
 import { follow } from './follow.ts';
 import { installPackage } from './project.ts';
 
-async function prepare(folder: string): Promise<void> {
-  await provideOfficialImages('shop');
+follow('../../examples/etcd/README.md', async (folder) => {
+  await provideOfficialImages('raft');
   installPackage(folder);
-}
-
-follow('test-a-mechanism.md', prepare, ['kv']);
+});

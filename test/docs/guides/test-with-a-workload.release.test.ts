@@ -7,4 +7,4 @@ async function prepare(folder: string): Promise<void> {
   installPackage(folder);
 }
 
-follow('test-your-own-system.md', prepare, ['store']);
+follow('test-with-a-workload.md', prepare, ['store']);
