@@ -1,4 +1,11 @@
 import { only } from '../../kit/containers.ts';
-import { ensemble } from '../../kit/zookeeper/ensemble.ts';
+import { ensembleWith } from '../../kit/zookeeper/ensemble.ts';
 
-export default only(ensemble);
+export default only(
+  ensembleWith({
+    snapshot: ({ node, post }) => post(`/snapshot/${node}`),
+    leave: ({ input, post }) => post(`/leave/${input}`),
+    addLearner: ({ input, post }) => post(`/observer/${input}`),
+    join: ({ input, post }) => post(`/participant/${input}`),
+  }),
+);

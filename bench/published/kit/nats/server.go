@@ -5,6 +5,7 @@ package main
 import (
 	"encoding/json"
 	"errors"
+	"io"
 	"log"
 	"net/http"
 	"os"
@@ -114,6 +115,16 @@ func main() {
 		var purged server.JSApiStreamPurgeResponse
 		orExit(0, json.Unmarshal(reply.Data, &purged))
 		return nil, purged.ToError()
+	})
+	serveJSON("POST /api/{subject}", func(r *http.Request) (any, error) {
+		request, _ := io.ReadAll(r.Body)
+		reply, err := connection.Request("$JS.API."+r.PathValue("subject"), request, time.Second)
+		if err != nil {
+			return nil, err
+		}
+		var answer server.ApiResponse
+		orExit(0, json.Unmarshal(reply.Data, &answer))
+		return nil, answer.ToError()
 	})
 	serveJSON("GET /status", func(*http.Request) (any, error) {
 		return map[string]bool{"leads": broker.JetStreamIsStreamLeader(server.DEFAULT_GLOBAL_ACCOUNT, "records")}, nil

@@ -6,6 +6,7 @@ import { go } from '../containers.ts';
 export const stream = (
   survives: 'kill' | 'power-loss',
   promises: Pick<LogOptions, 'toleratesDamagedMinority'> = {},
+  hooks: LogOptions['hooks'] = {},
 ): Target =>
   defineService({
     name: 'service',
@@ -25,6 +26,6 @@ export const stream = (
         append: ({ input, post }) => post('/records', { value: input }),
         poll: ({ input, get }) => get(`/records/${input}`),
       },
-      hooks: { trim: ({ input, post }) => post(`/trim/${input}`) },
+      hooks: { trim: ({ input, post }) => post(`/trim/${input}`), ...hooks },
     }),
   });

@@ -4,6 +4,7 @@ import java.nio.file.*;
 import java.util.*;
 import java.util.concurrent.Executors;
 import org.apache.zookeeper.*;
+import org.apache.zookeeper.admin.ZooKeeperAdmin;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.server.quorum.*;
 
@@ -12,15 +13,15 @@ public class Server extends QuorumPeerMain {
   static final String DATA = "/data", LOCAL = "127.0.0.1";
   /** Each delete changes this znode, because the version of a key starts again at 0 when it is recreated. */
   static final String DELETIONS = "/deletions";
-  ZooKeeper client;
+  ZooKeeperAdmin client;
   Object clientOf;
 
   /** A new session after each election, because the client would wait up to two seconds to reconnect. */
-  synchronized ZooKeeper client(Object server) throws Exception {
+  synchronized ZooKeeperAdmin client(Object server) throws Exception {
     if (clientOf == server && client.getState().isAlive()) return client;
     var old = client;
     if (old != null) new Thread(() -> { try { old.close(); } catch (InterruptedException ignored) {} }).start();
-    client = new ZooKeeper(LOCAL + ":2181", 20000, event -> {});
+    client = new ZooKeeperAdmin(LOCAL + ":2181", 20000, event -> {});
     clientOf = server;
     return client;
   }
@@ -49,6 +50,17 @@ public class Server extends QuorumPeerMain {
         return String.valueOf(compareAndSet(zk, key, pair[0], pair[1]));
       case "POST /delete":
         delete(zk, key);
+        return "null";
+      case "POST /snapshot":
+        server.takeSnapshot(true);
+        return "null";
+      case "POST /leave":
+        zk.reconfigure(null, key.substring(2), null, -1, stat);
+        return "null";
+      case "POST /participant":
+      case "POST /observer":
+        String member = "server." + key.substring(2) + "=" + key.substring(1) + ":2888:3888:" + path.substring(1, slash) + ";" + LOCAL + ":2181";
+        zk.reconfigure(member, null, null, -1, stat);
         return "null";
       default:
         throw new IllegalArgumentException(method + " " + path);
@@ -88,6 +100,19 @@ public class Server extends QuorumPeerMain {
     return true;
   }
 
+  /** ZooKeeper stores its members beside this file, and rewrites it. So it is written only once. */
+  static String configFile(Properties settings) throws Exception {
+    var file = Path.of(DATA, "zoo.cfg");
+    if (Files.exists(file)) return file.toString();
+    var text = new StringBuilder("reconfigEnabled=true\nstandaloneEnabled=false\nskipACL=yes\n");
+    for (var name : new TreeSet<>(settings.stringPropertyNames())) {
+      if (name.startsWith("clientPort")) continue;
+      text.append(name + "=" + settings.get(name) + (name.startsWith("server.") ? ":participant;" + LOCAL + ":2181\n" : "\n"));
+    }
+    Files.move(Files.writeString(Path.of(DATA, "zoo.new"), text, StandardOpenOption.CREATE, StandardOpenOption.SYNC), file);
+    return file.toString();
+  }
+
   public static void main(String[] args) {
     try {
       Map.of("sun.net.httpserver.nodelay", "true", "zookeeper.admin.enableServer", "false", "zookeeper.sasl.client", "false",
@@ -99,7 +124,7 @@ public class Server extends QuorumPeerMain {
       var id = Path.of(DATA, "myid");
       if (id.toFile().length() == 0) Files.writeString(id, args[0].substring(1), StandardOpenOption.CREATE, StandardOpenOption.SYNC);
       var config = new QuorumPeerConfig();
-      config.parseProperties(settings);
+      if (Boolean.getBoolean("reconfig")) config.parse(configFile(settings)); else config.parseProperties(settings);
       var node = new Server();
       var http = HttpServer.create(new InetSocketAddress(8080), 256);
       http.setExecutor(Executors.newCachedThreadPool());

@@ -1,12 +1,10 @@
-// Three nodes of Garage, with objects as registers.
+// Four nodes of Garage, with three copies of each object. Objects are the registers.
 import { type ContractCall, defineService, quorum } from 'pitchpole';
-import { ask, only, s3Request, started, textOf } from '../kit.ts';
+import { only, s3Request, started, textOf } from '../kit.ts';
+import { admin, hooks, nodes as names, roleOf } from './admin.ts';
 
 const key = { id: `GK${'0'.repeat(24)}`, secret: '0'.repeat(64) };
 const s3Port = 3900;
-
-const admin = <Answer>(address: string | undefined, name: string, body?: object): Promise<Answer> =>
-  ask(`${address}/v2/${name}`, body === undefined ? 'GET' : 'POST', body, { authorization: 'Bearer test' });
 
 interface Status {
   readonly layoutVersion: number;
@@ -23,7 +21,7 @@ async function assemble(addresses: Readonly<Record<string, string>>): Promise<st
       'ConnectClusterNodes',
       nodes.map(({ id, addr }) => `${id}@${addr}`),
     );
-    const roles = nodes.map(({ id }) => ({ id, zone: id, capacity: 1e9, tags: [] }));
+    const roles = nodes.map(({ id }) => roleOf(id));
     await admin(n1, 'UpdateClusterLayout', { roles });
     await admin(n1, 'ApplyClusterLayout', { version: 1 });
   }
@@ -42,7 +40,7 @@ const request = ({ node, address, key: name }: ContractCall<unknown>, method: st
 export default only(
   defineService({
     name: 'service',
-    nodes: 3,
+    nodes: names,
     container: started(import.meta.url, 3903, s3Port),
     assemble,
     implements: quorum({
@@ -54,7 +52,9 @@ export default only(
       client: {
         write: (call) => textOf(request(call, 'PUT', String(call.input))),
         read: async (call) => JSON.parse((await textOf(request(call, 'GET'), 404)) ?? 'null'),
+        delete: (call) => textOf(request(call, 'DELETE')),
       },
+      hooks,
     }),
   }),
 );

@@ -18,13 +18,25 @@ interface Partition {
 export interface Cluster extends Connection {
   addTargetTopic(topic: string): Promise<void>;
   findTopicPartitionMetadata(topic: string): [{ readonly leader: number }];
+  fetchTopicsOffset(topics: object[]): Promise<[{ readonly partitions: [{ readonly offset: string }] }]>;
   findBroker(broker: {
     nodeId: number;
   }): Promise<{ fetch(request: object): Promise<{ responses: [{ partitions: [Partition] }] }> }>;
 }
 
+export interface Admin extends Connection {
+  createTopics(request: object): Promise<boolean>;
+  deleteTopics(request: object): Promise<void>;
+  deleteTopicRecords(request: object): Promise<void>;
+  alterConfigs(request: object): Promise<unknown>;
+  alterPartitionReassignments(request: object): Promise<void>;
+  fetchTopicMetadata(
+    request: object,
+  ): Promise<{ topics: [{ partitions: [Readonly<Record<'replicas' | 'isr', number[]>>] }] }>;
+}
+
 interface Kafka {
-  admin(): Connection & { createTopics(request: object): Promise<boolean> };
+  admin(): Admin;
   producer(settings: object): Producer;
   readonly [internal: symbol]: (settings: object) => Cluster;
 }

@@ -1,11 +1,24 @@
 // Kafka in KRaft mode: three combined nodes, one partition with three replicas, and acks=all.
 import { type ContractCall, defineService, log } from 'pitchpole';
 import { only, started } from '../kit.ts';
+import { asAdmin, configEntries, hooks, topic } from './hooks.ts';
 import { type Cluster, clusterOf, kafkaAt, type Producer, producerOf } from './kafkajs.ts';
 
 type Call<Input = null> = ContractCall<Input, { readonly producer: Producer; readonly cluster: Cluster }>;
 
-const topic = 'test';
+async function fetchPage(cluster: Cluster, from: number): Promise<{ offset: number; value: string }[]> {
+  const broker = await cluster.findBroker({ nodeId: cluster.findTopicPartitionMetadata(topic)[0].leader });
+  const partitions = [{ partition: 0, fetchOffset: String(from), maxBytes: 65_536 }];
+  const { responses } = await broker.fetch({ maxWaitTime: 0, topics: [{ topic, partitions }] });
+  const { messages } = responses[0].partitions[0];
+  const records = messages.map(({ offset, value }) => ({ offset: Number(offset), value: String(value) }));
+  return records.filter(({ offset }) => offset >= from);
+}
+
+async function firstOffset(cluster: Cluster): Promise<number> {
+  const [found] = await cluster.fetchTopicsOffset([{ topic, partitions: [{ partition: 0 }], fromBeginning: true }]);
+  return Number(found.partitions[0].offset);
+}
 
 export default only(
   defineService({
@@ -13,11 +26,8 @@ export default only(
     nodes: 3,
     container: started(import.meta.url, 9092),
     async assemble({ n1 }) {
-      const admin = kafkaAt(String(n1)).admin();
-      await admin.connect();
-      const configEntries = [{ name: 'min.insync.replicas', value: '2' }];
       const topics = [{ topic, numPartitions: 1, replicationFactor: 3, configEntries }];
-      await admin.createTopics({ topics }).finally(() => admin.disconnect());
+      await asAdmin(String(n1), (admin) => admin.createTopics({ topics }));
       return 'the topic exists';
     },
     implements: log({
@@ -38,16 +48,15 @@ export default only(
           return Number(baseOffset);
         },
         async poll({ session: { cluster }, input }: Call<number>) {
-          const broker = await cluster.findBroker({ nodeId: cluster.findTopicPartitionMetadata(topic)[0].leader });
-          const partitions = [{ partition: 0, fetchOffset: String(input), maxBytes: 65_536 }];
-          const { responses } = await broker.fetch({ maxWaitTime: 0, topics: [{ topic, partitions }] });
-          const records = responses[0].partitions[0].messages.map(({ offset, value }) => ({
-            offset: Number(offset),
-            value: String(value),
-          }));
-          return records.filter(({ offset }) => offset >= input);
+          try {
+            return await fetchPage(cluster, input);
+          } catch (error) {
+            if (Object(error).type === 'OFFSET_OUT_OF_RANGE' && input < (await firstOffset(cluster))) return 'expired';
+            throw error;
+          }
         },
       },
+      hooks,
     }),
   }),
 );

@@ -10,6 +10,7 @@ advertise {
 server {
   enabled = true
   bootstrap_expect = 3
+  raft_trailing_logs = 20
   server_join {
     retry_join = ["n1", "n2", "n3"]
     retry_interval = "1s"

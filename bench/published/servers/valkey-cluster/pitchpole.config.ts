@@ -1,4 +1,5 @@
 // Valkey Cluster. One shard has all slots and two replicas. Two more primaries have one slot each, and vote in its failovers.
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type ContractCall, defineService, replication } from 'pitchpole';
 import { only, started, three } from '../kit.ts';
 import { type Call, client, command } from '../redis.ts';
@@ -23,6 +24,16 @@ async function assemble(addresses: Readonly<Record<string, string>>): Promise<st
 /** All keys are in one slot of the shard. */
 const inShard = <Input>(call: Call<Input>): Call<Input> => ({ ...call, key: `{a}${call.key}` });
 
+/** Valkey gives a manual failover up after five seconds. */
+async function switchover({ input, address }: ContractCall<string>): Promise<void> {
+  await command(address(input), 'cluster', 'failover');
+  for (let turn = 0; turn < 60; turn++) {
+    if ((await command(address(input), 'role')).startsWith('master')) return;
+    await sleep(100);
+  }
+  throw new Error(`${input} has not become the primary.`);
+}
+
 export default only(
   defineService({
     name: 'service',
@@ -44,7 +55,9 @@ export default only(
         },
         read: (call: Call) => client.read(inShard(call)),
         write: (call: Call<number>) => client.write(inShard(call)),
+        delete: async (call: Call) => (await call.session.del(inShard(call).key)) === 1,
       },
+      hooks: { switchover },
     }),
   }),
 );

@@ -1,7 +1,7 @@
 // Vault with its integrated Raft storage. A node is unsealed whenever it is found sealed, as an operator's script would do.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { consensus, defineService } from 'pitchpole';
-import { ask, only, started } from '../kit.ts';
+import { type ContractCall, consensus, defineService } from 'pitchpole';
+import { ask, only, started, textOf } from '../kit.ts';
 
 const token = 'test';
 
@@ -19,8 +19,20 @@ async function initialize(address: string | undefined): Promise<void> {
   const createToken = () =>
     call<{ auth?: object }>(address, 'auth/token/create-orphan', { id: token, policies: ['root'] }, root);
   while ((await createToken()).auth === undefined) await sleep(500);
-  await call(address, 'sys/mounts/kv', { type: 'kv' });
+  await call(address, 'sys/mounts/kv', { type: 'kv-v2' });
 }
+
+interface Secret {
+  readonly data: { readonly data: { readonly input: number }; readonly metadata: { readonly version: number } };
+}
+
+async function read({ key: name, get }: ContractCall<unknown>): Promise<{ value: number; version: number } | null> {
+  const secret = await get<Secret | null>(`/v1/kv/data/${name}`);
+  return secret && { value: secret.data.data.input, version: secret.data.metadata.version };
+}
+
+const send = ({ node, address }: ContractCall<unknown>, method: string, path: string) =>
+  textOf(fetch(`http://${address(node)}/v1/${path}`, { method, headers: { 'x-vault-token': token } }));
 
 export default only(
   defineService({
@@ -35,7 +47,9 @@ export default only(
         n1,
         'sys/storage/raft/configuration',
       );
-      return data.config.servers.filter(({ voter }) => voter).length === 3 ? 'three voters' : undefined;
+      const { data: written } = await call<Partial<Secret>>(n1, 'kv/data/ready', { data: { input: 1 } });
+      const isReady = written !== undefined && data.config.servers.filter(({ voter }) => voter).length === 3;
+      return isReady ? 'three voters, and a secret can be written' : undefined;
     },
     async inspect(address) {
       const { initialized, sealed, standby } = await call<Record<string, boolean>>(address, 'sys/health');
@@ -47,10 +61,24 @@ export default only(
     implements: consensus({
       electionTimeout: '2s',
       survives: 'power-loss',
+      // A deletion keeps the version of a secret, so a check of that version is no compare-and-set.
       client: {
-        write: ({ key: name, input, post }) => post(`/v1/kv/${name}`, { input }),
-        read: async ({ key: name, get }) =>
-          (await get<{ data: { input: number } } | null>(`/v1/kv/${name}`))?.data.input ?? null,
+        read,
+        write: ({ key: name, input, post }) => post(`/v1/kv/data/${name}`, { data: { input } }),
+        delete: (request) => send(request, 'DELETE', `kv/data/${request.key}`),
+      },
+      hooks: {
+        transfer: ({ post }) => post('/v1/sys/step-down', {}),
+        maintain: {
+          rotate: ({ post }) => post('/v1/sys/rotate', {}),
+          backUp: (request) => send(request, 'GET', 'sys/storage/raft/snapshot'),
+          grant: ({ post }) =>
+            post('/v1/sys/policies/acl/reader', { policy: 'path "other/*" { capabilities = ["read"] }' }),
+          async mount(request) {
+            await send(request, 'DELETE', 'sys/mounts/other');
+            await request.post('/v1/sys/mounts/other', { type: 'kv' });
+          },
+        },
       },
     }),
   }),

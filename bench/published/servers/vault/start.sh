@@ -10,6 +10,9 @@ storage "raft" {
   path = "/data"
   node_id = "$NODE"
   performance_multiplier = 1
+  snapshot_threshold = 100
+  snapshot_interval = "5s"
+  trailing_logs = 20
   retry_join { leader_api_addr = "http://n1:8200" }
 }
 END
