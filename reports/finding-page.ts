@@ -1,6 +1,7 @@
 /** The data of a finding's HTML page. */
 
 import { formatCount } from '../harness/core/measure/format.ts';
+import type { StabilityMap } from '../harness/core/model/experiments/stability.ts';
 import type {
   ClaimFinding,
   Finding,
@@ -9,7 +10,6 @@ import type {
   SuiteResult,
   TestResult,
 } from '../harness/core/model/finding.ts';
-import type { StabilityMap } from '../harness/core/model/experiments/stability.ts';
 import type { DocumentCard } from '../harness/core/model/target.ts';
 import type { Nanos, WorldKind } from '../harness/core/model/types.ts';
 import type { Anomaly } from '../harness/core/model/verdict.ts';

@@ -75,7 +75,9 @@ function readPaths() {
     if (paths.length < words.length) throw new Error('Give stages or paths, not both.');
     return tests;
   } catch (error) {
-    console.error(`${error.message}\nUsage: npm test -- [--all] [<stage>... | <path>...]\nStages: ${stages.join(', ')}`);
+    console.error(
+      `${error.message}\nUsage: npm test -- [--all] [<stage>... | <path>...]\nStages: ${stages.join(', ')}`,
+    );
     process.exit(64);
   }
 }

@@ -12,8 +12,8 @@ import * as read from '../../controller/options/values.ts';
 import { publish, type Request } from '../../controller/results/publish.ts';
 import { overwrite } from '../../controller/screen.ts';
 import { formatCount } from '../../harness/core/measure/format.ts';
-import type { RunResult } from '../../harness/core/model/finding.ts';
 import type { StabilityField, StabilityMap } from '../../harness/core/model/experiments/stability.ts';
+import type { RunResult } from '../../harness/core/model/finding.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import {
   inVariant,

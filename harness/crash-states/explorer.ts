@@ -28,7 +28,7 @@ import { notesOnNewNames } from './new-names.ts';
 import { Observations, unreported } from './observations.ts';
 import { plan, type StatePoint } from './plan.ts';
 import { type KeptPoint, keptPointsOf, tryKept } from './replay.ts';
-import { type FollowUp, DiskSearch } from './search.ts';
+import { DiskSearch, type FollowUp } from './search.ts';
 import type { StoreRun } from './session.ts';
 
 /** With the removal of the container, that is two minutes. */

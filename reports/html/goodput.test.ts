@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { fault, historyOf, info, ok } from '../../checkers/lib/history.fixture.ts';
 import { milliseconds, seconds } from '../../harness/core/model/define.ts';
-import type { Finding, RunResult } from '../../harness/core/model/finding.ts';
 import type { StabilityMap } from '../../harness/core/model/experiments/stability.ts';
+import type { Finding, RunResult } from '../../harness/core/model/finding.ts';
 import { valid } from '../../harness/core/model/verdict.ts';
 import { fixtureFinding, fixtureSuite, withTests } from '../fixtures.ts';
 import { renderFinding } from './render.ts';

@@ -1,7 +1,7 @@
 /** Finds the evidence for each claim and turns it into a verdict. */
 
-import type { ClaimVerdict, EvaluatedClaim } from '../../harness/core/model/experiments/claims.ts';
 import type { ConfigurationReport } from '../../harness/core/model/configuration-report.ts';
+import type { ClaimVerdict, EvaluatedClaim } from '../../harness/core/model/experiments/claims.ts';
 import type { Finding } from '../../harness/core/model/finding.ts';
 import { assert } from '../../harness/core/util/errors.ts';
 import { cacheRows } from './chapters/cache.ts';

@@ -1,7 +1,7 @@
 /** The evidence for a claim: an experiment, or the reason why there is none. */
 
-import type { ClaimVerdict } from '../../harness/core/model/experiments/claims.ts';
 import type { ConfigurationReport } from '../../harness/core/model/configuration-report.ts';
+import type { ClaimVerdict } from '../../harness/core/model/experiments/claims.ts';
 import type { Finding } from '../../harness/core/model/finding.ts';
 
 /** State shared by all claims of one evaluation. */

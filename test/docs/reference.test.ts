@@ -32,13 +32,13 @@ it.each([...contracts.values()])('the built types of $mechanism document each pr
   expect(undocumented).toEqual([]);
 });
 
-it('the README counts the catalogue correctly', () => {
+it('the index counts the catalogue correctly', () => {
   const isMechanism = (name: string): boolean => existsSync(fromRoot(`targets/mechanisms/${name}/patterns.ts`));
   const mechanisms = readdirSync(fromRoot('targets/mechanisms')).filter(isMechanism);
-  const readme = readFileSync(fromRoot('README.md'), 'utf8');
-  expect(readme).toContain(` ${mechanisms.length} [mechanisms]`);
+  const index = readFileSync(fromRoot('docs/README.md'), 'utf8');
+  expect(index).toContain(` ${mechanisms.length} [mechanisms]`);
   const tested = Object.keys(systems).filter((name) => !(name in untestedSystems));
-  expect(readme).toContain(` ${tested.length} [real systems]`);
+  expect(index).toContain(` ${tested.length} [real systems]`);
 });
 
 function documentedOptions(kind: Kind, name: string): string[] {

@@ -5,7 +5,7 @@ import { mapStrings } from '../../core/secrets/records.ts';
 import type { PointInfo, PointSelection } from '../../core/test/points.ts';
 import type { Executor } from './execute/executor.ts';
 import { noSuchPoint } from './plan/selection.ts';
-import type { PointTest, PointRound, Stages, Supervisor } from './run.ts';
+import type { PointRound, PointTest, Stages, Supervisor } from './run.ts';
 
 export interface Entrant {
   readonly test: PointTest;

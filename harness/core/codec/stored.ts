@@ -75,7 +75,7 @@ export interface FlawFinding extends Pick<model.TestResult, Unchanged | 'otherAn
   readonly fixedConvicted: readonly number[];
   readonly fixedUnknown: number;
   readonly sweep?: Sweep & { readonly runs: readonly RunResult[] };
-  readonly search?: model.Search<RunResult>;
+  readonly search?: model.SearchedTrials<RunResult>;
   readonly evidence?: FlawEvidence;
 }
 

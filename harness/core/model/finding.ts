@@ -12,8 +12,8 @@ import type { Sweep } from '../test/points.ts';
 import type { Test, VariantName } from '../test/test.ts';
 import { seedText } from '../util/random.ts';
 import type { ConfigurationReport } from './configuration-report.ts';
-import type { FailurePattern, FaultPlan } from './pattern.ts';
 import type { StabilityMap } from './experiments/stability.ts';
+import type { FailurePattern, FaultPlan } from './pattern.ts';
 import type {
   Changes,
   Continuation,

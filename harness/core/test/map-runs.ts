@@ -23,7 +23,10 @@ export function mapRuns(finding: Finding, map: (run: RunResult) => RunResult): F
   return { ...finding, tests };
 }
 
-export const mapSearch = <From, To>({ undecided, ...search }: SearchedTrials<From>, map: (run: From) => To): SearchedTrials<To> => ({
+export const mapSearch = <From, To>(
+  { undecided, ...search }: SearchedTrials<From>,
+  map: (run: From) => To,
+): SearchedTrials<To> => ({
   ...search,
   failures: search.failures.map(({ run, shrunk, others, ...failure }) => ({
     ...failure,

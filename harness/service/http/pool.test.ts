@@ -7,9 +7,9 @@ import { gzipSync } from 'node:zlib';
 import { expect, it, onTestFinished } from 'vitest';
 import { withPlainStatus } from '../../core/model/stack/plain-status.ts';
 import type { Target } from '../../core/model/target.ts';
+import { statusHooks } from '../status.ts';
 import { classify } from './errors.ts';
 import { type Reply, sendPlain, viaFetch } from './request.ts';
-import { statusHooks } from '../status.ts';
 
 async function serve(listener: RequestListener): Promise<string> {
   const server = createServer(listener).listen(0, '127.0.0.1');

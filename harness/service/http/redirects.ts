@@ -1,9 +1,9 @@
 /** What may follow a response: a redirect inside the run, or a new login. A request that may have had an effect is never repeated. */
 import type { Connection } from '../../core/model/target.ts';
+import type { Cookies } from '../users/cookies.ts';
 import { StatusError } from './errors.ts';
 import { type HttpHeaders, hasSafeMethod, mergeHeaders, type Reply } from './request.ts';
 import type { Place, Site } from './site.ts';
-import type { Cookies } from '../users/cookies.ts';
 
 export interface Credentials {
   /** From the login. All of them are secret. */

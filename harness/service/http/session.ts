@@ -12,6 +12,8 @@ import type { Completion, Json, NodeId } from '../../core/model/types.ts';
 import type { RequestRecorder } from '../../core/trace/trace.ts';
 import { defined } from '../../core/util/defined.ts';
 import { type DurationText, toMillis } from '../../core/util/duration.ts';
+import { refuseUnknownKeys } from '../mistakes.ts';
+import { stubLogOf } from '../stubs/stubs.ts';
 import { classify, type Failure, StatusError } from './errors.ts';
 import { requestsOver } from './methods.ts';
 import { type Exchange, notesOf, setsNewCookie } from './notes.ts';
@@ -27,8 +29,6 @@ import {
 } from './request.ts';
 import { parsePublicUrl, type Site, siteOf } from './site.ts';
 import { bodyText, observeResponse } from './trace.ts';
-import { refuseUnknownKeys } from '../mistakes.ts';
-import { stubLogOf } from '../stubs/stubs.ts';
 
 /** Requests to the client's node. Each one throws unless the status is 2xx. A type argument describes the response body. */
 export interface HttpRequests {

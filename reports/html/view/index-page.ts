@@ -3,8 +3,8 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { formatCount } from '#harness/core/measure/format';
-import type { Coverage, FaultCoverage, Finding, SuiteResult, TestResult } from '#harness/core/model/finding';
 import type { MutationResult } from '#harness/core/model/experiments/mutants';
+import type { Coverage, FaultCoverage, Finding, SuiteResult, TestResult } from '#harness/core/model/finding';
 import { pointTotals } from '#harness/core/test/points';
 import { groupBy } from '#harness/core/util/groups';
 import { seedText } from '#harness/core/util/random';

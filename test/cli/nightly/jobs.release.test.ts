@@ -95,7 +95,7 @@ describe.each([
       execute: (command, folder, variables) =>
         shell(command, folder, { ...variables, PITCHPOLE_GREP: 'generated', PITCHPOLE_SHRINK_FOR: '0' }),
     });
-    expect(reportOf(morning, 'stale-read').findings[0]?.flaws[0]?.search?.failures).not.toEqual([]);
+    expect(reportOf(morning, 'stale-read').findings[0]?.tests[0]?.search?.trials).toBeGreaterThan(2);
   });
 
   test('a contract is tested on 20 seeds', { timeout }, async () => {

@@ -4,6 +4,7 @@ import { milliseconds } from '#harness/core/model/define';
 import type { JsonObject, Nanos } from '#harness/core/model/types';
 import type { Random } from '#harness/core/util/random';
 import type { Given } from '../parts/definition.ts';
+import { clientErrors, serverErrors, withAnyStatus } from '../parts/dependency/statuses.ts';
 import { delayed, describeAnswer, describeCancellation, served } from '../parts/guarded/answers.ts';
 import { callsOf, type GuardedCall, wasRejected } from '../parts/guarded/calls.ts';
 import {
@@ -18,7 +19,6 @@ import type { Player, Sequences } from '../parts/sequences/definition.ts';
 import { someOf } from '../parts/sequences/draw.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
 import { varied } from '../parts/sequences/varied.ts';
-import { clientErrors, serverErrors, withAnyStatus } from '../parts/dependency/statuses.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
 import { fewestFailures, mostFailures } from './rules/threshold.ts';

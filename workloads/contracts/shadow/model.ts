@@ -18,7 +18,14 @@ import { groupBy, groupsOf } from '#harness/core/util/groups';
 import { maxOf } from '../../lib/sorted.ts';
 import { isRateLimited } from '../parts/completions.ts';
 import type { Given } from '../parts/definition.ts';
-import { callsOf, type Forwarded, forwardedTo, latencyOf, openAtOnce, shownBy } from '../parts/dependency/forwarding.ts';
+import {
+  callsOf,
+  type Forwarded,
+  forwardedTo,
+  latencyOf,
+  openAtOnce,
+  shownBy,
+} from '../parts/dependency/forwarding.ts';
 import { injected, isOk } from '../parts/history.ts';
 import { loneCalls, overlapsAny, spanOf } from '../parts/intervals.ts';
 import { limit, type Measurement, noiseOf, notesOf } from '../parts/limits.ts';

@@ -9,7 +9,7 @@ import type { Random } from '#harness/core/util/random';
 import { catchUpTimeout, type Replicas } from '../generation.ts';
 import { makeLead } from '../play/handover.ts';
 import { readAt, servesReads } from '../play/reading.ts';
-import { type MoveContext, type MoveOf, majorityOf, type RoundState, type PlayState, without } from '../play/state.ts';
+import { type MoveContext, type MoveOf, majorityOf, type PlayState, type RoundState, without } from '../play/state.ts';
 import { describeLeaving, nameOf } from '../play/words.ts';
 import { hasExited } from '../play/writes/duty.ts';
 import { tryWrite } from '../play/writes/try-write.ts';

@@ -10,11 +10,11 @@ import { awaitStableLeader } from '../play/endings/settle.ts';
 import {
   type MoveContext,
   type MoveOf,
+  type PlayState,
   type Removal,
   type RoundState,
   removedNodes,
   replicaNodes,
-  type PlayState,
   without,
 } from '../play/state.ts';
 import { nameOf } from '../play/words.ts';
@@ -23,7 +23,8 @@ import { makeNewMember, returnsEmpty } from './redeploy.ts';
 
 const joinAttempts = 3;
 
-const hasHook = ({ generation }: PlayState, name: string): boolean => generation.replicas?.hooks?.includes(name) === true;
+const hasHook = ({ generation }: PlayState, name: string): boolean =>
+  generation.replicas?.hooks?.includes(name) === true;
 
 const mayKill = ({ generation }: PlayState): boolean => generation.replicas?.crashes().includes('kill') === true;
 

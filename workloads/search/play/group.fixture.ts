@@ -15,7 +15,7 @@ import { Tally } from '../coverage.ts';
 import type { Replicas } from '../generation.ts';
 import { Disruptions } from './disruptions.ts';
 import type { Aftermath } from './endings/strategy.ts';
-import type { RoundState, PlayState } from './state.ts';
+import type { PlayState, RoundState } from './state.ts';
 
 const nodes = ['n1', 'n2', 'n3'];
 

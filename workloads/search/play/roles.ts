@@ -3,7 +3,7 @@
 import type { NodeId } from '#harness/core/model/types';
 import type { Role } from '#harness/core/search/round';
 import type { Random } from '#harness/core/util/random';
-import { majorityOf, presentNodes, type RoundState, replicaNodes, type PlayState, without } from './state.ts';
+import { majorityOf, type PlayState, presentNodes, type RoundState, replicaNodes, without } from './state.ts';
 
 /** @param cause the node at which the step's trigger fired */
 export function nodesWith(round: RoundState, role: Role, cause: NodeId | undefined, random: Random): readonly NodeId[] {

@@ -19,7 +19,7 @@ import { Disruptions } from './disruptions.ts';
 import { endRound } from './endings/end-round.ts';
 import { startLoad } from './load.ts';
 import { nodesWith } from './roles.ts';
-import type { MoveContext, RoundState, PlayState } from './state.ts';
+import type { MoveContext, PlayState, RoundState } from './state.ts';
 import { awaitTrigger, type Firing } from './triggers.ts';
 
 /**

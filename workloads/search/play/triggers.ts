@@ -4,7 +4,7 @@ import type { NodeActivity } from '#harness/core/faults/activity';
 import type { NodeId } from '#harness/core/model/types';
 import type { Trigger } from '#harness/core/search/round';
 import type { Random } from '#harness/core/util/random';
-import { majorityOf, presentNodes, type RoundState, type PlayState } from './state.ts';
+import { majorityOf, type PlayState, presentNodes, type RoundState } from './state.ts';
 import { awaitWriteAndAskAbsent } from './writes/await-write.ts';
 
 export interface Firing {

@@ -71,7 +71,12 @@ export class Watchers {
     await sleep(times.lastEvents * generation.reactsWithin);
   }
 
-  async #watchOnce(search: PlayState, watcher: Watcher, nodes: readonly NodeId[], roundEnd: Promise<void>): Promise<void> {
+  async #watchOnce(
+    search: PlayState,
+    watcher: Watcher,
+    nodes: readonly NodeId[],
+    roundEnd: Promise<void>,
+  ): Promise<void> {
     const { send, sleep, generation, tally } = search;
     const { reactsWithin } = generation;
     const { number, random, movesTo } = watcher;

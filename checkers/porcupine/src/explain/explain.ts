@@ -26,7 +26,11 @@ const MAX_STORED_STATES = 10_000;
 type Depth = CheckOptions['explain'];
 
 /** Explains a violation. `failed` is a search that finished without finding a linearization. */
-export function explain<S, I, O>(part: Partition<S, I, O>, failed: StateSearch<S, I, O>, depth: Depth): Counterexample<S> {
+export function explain<S, I, O>(
+  part: Partition<S, I, O>,
+  failed: StateSearch<S, I, O>,
+  depth: Depth,
+): Counterexample<S> {
   const { model, timeline } = failed.problem;
   const hasNoLookahead = !model.restrict && !model.growth && !model.pin;
   // A search that reached a level has linearized all earlier returns.

@@ -1,7 +1,7 @@
 /** Answers questions about a plan: what each step sends, and where each value comes from. */
 import { freshLike } from '#harness/service/actions/values';
 import { isIncidentalHeader } from './hints.ts';
-import type { Body, Choice, Message, Plan, Slot, Source, PlannedRequest } from './model.ts';
+import type { Body, Choice, Message, Plan, PlannedRequest, Slot, Source } from './model.ts';
 import type { Hops } from './requests.ts';
 import { valueFrom } from './sources.ts';
 
@@ -25,7 +25,8 @@ export const dropping = (plan: Plan, steps: readonly PlannedRequest[]): Plan => 
   steps: plan.steps.filter((step) => !steps.includes(step)),
 });
 
-export const stepAt = ({ steps }: Plan, index: number): PlannedRequest | undefined => steps.find((step) => step.index === index);
+export const stepAt = ({ steps }: Plan, index: number): PlannedRequest | undefined =>
+  steps.find((step) => step.index === index);
 
 /** The function of the config file that a step belongs to. */
 export type Section = 'setup' | 'login' | 'flow';

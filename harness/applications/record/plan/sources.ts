@@ -189,7 +189,11 @@ function selectorsFor(keys: readonly string[], json: unknown, names: readonly Sl
 }
 
 /** Sorts like its criteria, of which the first counts most. */
-function rankOf({ source, producer, isId }: Candidate, { text, request }: SourceQuery, maker: Request | undefined): string {
+function rankOf(
+  { source, producer, isId }: Candidate,
+  { text, request }: SourceQuery,
+  maker: Request | undefined,
+): string {
   const { part, path, cut, hasSameName } = source;
   const isInPage = cut !== undefined && part !== 'url' && part !== 'header';
   const isByPosition = path.some((selector) => typeof selector === 'number');

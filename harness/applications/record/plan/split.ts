@@ -1,7 +1,7 @@
 /** Splits a recording into independent flows by the values that pass between its requests, and merges flows of equal shape. */
 import { groupBy, groupsOf } from '#harness/core/util/groups';
 import { isIdName, isIncidentalHeader, looksGenerated, operationOf, routeOf } from './hints.ts';
-import type { Body, Plan, Slot, PlannedRequest } from './model.ts';
+import type { Body, Plan, PlannedRequest, Slot } from './model.ts';
 import { decisionFor, firstPlan, isUsable, messageOf, slotsOf } from './plan.ts';
 import { isFromBrowser, type Request } from './requests.ts';
 import { stepsFor } from './steps.ts';
@@ -25,7 +25,8 @@ const maxIdAge = 20;
 type Needs = ReadonlyMap<PlannedRequest, readonly PlannedRequest[]>;
 
 const writesIn = (steps: readonly PlannedRequest[]): PlannedRequest[] => steps.filter(({ isWrite }) => isWrite);
-const inOrder = (steps: Iterable<PlannedRequest>): PlannedRequest[] => [...new Set(steps)].sort((a, b) => a.index - b.index);
+const inOrder = (steps: Iterable<PlannedRequest>): PlannedRequest[] =>
+  [...new Set(steps)].sort((a, b) => a.index - b.index);
 
 export function tasksIn(requests: readonly Request[]): Task[] {
   const steps = stepsFor(requests);
@@ -116,7 +117,8 @@ function split(steps: readonly PlannedRequest[], needs: Needs): (readonly Planne
 /** A read that needs nothing, such as a catalogue, connects nothing: each test that uses it gets a copy. */
 function connected(steps: readonly PlannedRequest[], needs: Needs): PlannedRequest[][] {
   const parents = new Map<PlannedRequest, PlannedRequest>();
-  const rootOf = (step: PlannedRequest): PlannedRequest => (parents.get(step) === step ? step : rootOf(parents.get(step) as PlannedRequest));
+  const rootOf = (step: PlannedRequest): PlannedRequest =>
+    parents.get(step) === step ? step : rootOf(parents.get(step) as PlannedRequest);
   const general: PlannedRequest[][] = [];
   for (const step of steps) {
     const needed = (needs.get(step) ?? []).filter((one) => parents.has(one));
@@ -131,7 +133,10 @@ function connected(steps: readonly PlannedRequest[], needs: Needs): PlannedReque
 }
 
 /** The only test with this session, or else the one that was running. */
-function neighbourOf({ index, session }: PlannedRequest, tests: readonly PlannedRequest[][]): PlannedRequest[] | undefined {
+function neighbourOf(
+  { index, session }: PlannedRequest,
+  tests: readonly PlannedRequest[][],
+): PlannedRequest[] | undefined {
   const sharing = tests.filter((test) => session !== undefined && test.some((step) => step.session === session));
   if (sharing.length === 1 && (sharing[0]?.[0]?.index ?? 0) < index) return sharing[0];
   const previous = inOrder(tests.flat()).findLast((step) => step.index < index);

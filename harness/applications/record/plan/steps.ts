@@ -5,7 +5,7 @@ import { withoutQuery } from '../capture/exchange.ts';
 import { Upload } from './content.ts';
 import type { FilledForm } from './forms.ts';
 import { basicUser, isIdName, isIncidentalHeader, isPasswordName } from './hints.ts';
-import type { Body, Message, Position, Slot, PlannedRequest, Template } from './model.ts';
+import type { Body, Message, PlannedRequest, Position, Slot, Template } from './model.ts';
 import { slotsIn } from './plan.ts';
 import type { Request } from './requests.ts';
 import { Slots } from './slots.ts';

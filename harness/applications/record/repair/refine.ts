@@ -11,7 +11,7 @@ import {
   isVersionName,
   looksGenerated,
 } from '../plan/hints.ts';
-import type { Choice, Plan, Slot, PlannedRequest } from '../plan/model.ts';
+import type { Choice, Plan, PlannedRequest, Slot } from '../plan/model.ts';
 import { choosing, decisionFor, dropping, sectionOf, slotsOf, stepAt, valueIn } from '../plan/plan.ts';
 import { cookiesSetBy } from '../plan/sessions.ts';
 import { type Switch, switchesFor } from './moves.ts';

@@ -1,7 +1,7 @@
 /** Writes a plan as code: its steps, and its parts of `users.login` and `setup`. */
 import { isSecretName } from '#harness/core/secrets/classify';
 import { isIdName, isTokenName, looksGenerated, singular } from '../plan/hints.ts';
-import type { Plan, Slot, Source, PlannedRequest, Template } from '../plan/model.ts';
+import type { Plan, PlannedRequest, Slot, Source, Template } from '../plan/model.ts';
 import { decisionFor, messageOf, sectionOf, slotsIn, slotsOf, stepAt, stepsIn } from '../plan/plan.ts';
 import { answerOf } from '../plan/sources.ts';
 import { access, Code, code, identifier, indented, keyOf, type Part, sourceOf, usesOf, type Value } from './code.ts';

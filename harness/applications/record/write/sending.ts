@@ -3,7 +3,7 @@
 import { isObject } from '#harness/service/json';
 import { isRedirect } from '../capture/exchange.ts';
 import { operationOf } from '../plan/hints.ts';
-import type { Message, Source, PlannedRequest } from '../plan/model.ts';
+import type { Message, PlannedRequest, Source } from '../plan/model.ts';
 import { isForm, sectionOf } from '../plan/plan.ts';
 import { lastOf, successFlagOf } from '../plan/requests.ts';
 import { answerOf } from '../plan/sources.ts';

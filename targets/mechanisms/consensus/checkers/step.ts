@@ -1,6 +1,6 @@
 /** One step of a replica as the rules see it, and helpers shared by the rules. */
 import type { NodeId } from '#harness/core/model/types';
-import type { RuleContext, ProtocolStep } from '../../parts/rules.ts';
+import type { ProtocolStep, RuleContext } from '../../parts/rules.ts';
 import type { Message } from '../messages.ts';
 import type { Settings } from '../settings.ts';
 import type { ReplicaState } from '../view.ts';

@@ -1,7 +1,7 @@
 /** Types and helpers that the protocol rules of partitioning share. */
 
 import type { NodeId } from '#harness/core/model/types';
-import type { RuleContext, ProtocolStep } from '../../parts/rules.ts';
+import type { ProtocolStep, RuleContext } from '../../parts/rules.ts';
 import type { GossipMessage } from '../gossip.ts';
 import type { Message } from '../messages.ts';
 import { hash } from '../ring.ts';

@@ -1,7 +1,7 @@
 /** Types that the protocol rules of the quorum store share. */
 
 import type { NodeId } from '#harness/core/model/types';
-import type { RuleContext, ProtocolStep } from '../../parts/rules.ts';
+import type { ProtocolStep, RuleContext } from '../../parts/rules.ts';
 import type { Message } from '../messages.ts';
 import type { Settings } from '../settings.ts';
 

@@ -1,7 +1,7 @@
 /** Types and helpers that the protocol rules of replication share. */
 
 import type { Nanos, NodeId } from '#harness/core/model/types';
-import type { RuleContext, ProtocolStep } from '../../parts/rules.ts';
+import type { ProtocolStep, RuleContext } from '../../parts/rules.ts';
 import type { Message } from '../messages.ts';
 import type { NodeState } from '../replication.ts';
 import type { Settings } from '../settings.ts';

@@ -1,7 +1,7 @@
 /** Protocol rules for a branch whose files are not corrupted: the order of its disk operations, and its messages. */
 import type { NodeId } from '#harness/core/model/types';
 import { field } from '../../parts/fields.ts';
-import { allSent, eachStep, protocolRules, type RuleContext, type ProtocolStep, timerOf } from '../../parts/rules.ts';
+import { allSent, eachStep, type ProtocolStep, protocolRules, type RuleContext, timerOf } from '../../parts/rules.ts';
 import type { Message } from '../bank.ts';
 
 type Rule = (step: ProtocolStep<Message, { readonly redone: number }>) => void;

@@ -11,9 +11,9 @@ import { groupsOf } from '#harness/core/util/groups';
 import { countWhile, maxOf, runningMax, runningMin } from '#workloads/lib/sorted';
 import { requestsTo } from '../../parts/dependency/dependency.ts';
 import { closingTime } from '../../parts/dependency/forwarding.ts';
+import { keysOf, withKey } from '../../parts/dependency/keys.ts';
 import { endOf, isOk } from '../../parts/history.ts';
 import { never, overlapsAny, spanOf } from '../../parts/intervals.ts';
-import { keysOf, withKey } from '../../parts/dependency/keys.ts';
 import { limit, type Measurement, noiseOf, transitMargin } from '../../parts/limits.ts';
 import type { Promises } from '../options.ts';
 import {

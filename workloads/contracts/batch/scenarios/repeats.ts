@@ -2,8 +2,8 @@
 import type { Invocation, Operation } from '#harness/core/model/types';
 import { assert } from '#harness/core/util/errors';
 import type { Call } from '../../parts/definition.ts';
-import { isOk } from '../../parts/history.ts';
 import { withKey } from '../../parts/dependency/keys.ts';
+import { isOk } from '../../parts/history.ts';
 import { drawsSituations } from '../../parts/sequences/rounds.ts';
 import type { Promises } from '../options.ts';
 import { fullSizeOf, type Producer } from './producer.ts';

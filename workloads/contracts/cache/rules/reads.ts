@@ -3,8 +3,8 @@ import type { StubExchange } from '#harness/core/measure/stub-traffic';
 import type { History, Nanos, NodeId, Operation } from '#harness/core/model/types';
 import { hasStatus } from '../../parts/completions.ts';
 import { requestsTo } from '../../parts/dependency/dependency.ts';
-import { errorOf, isOk } from '../../parts/history.ts';
 import { namesIn } from '../../parts/dependency/keys.ts';
+import { errorOf, isOk } from '../../parts/history.ts';
 import type { Promises } from '../options.ts';
 
 /** A request with a value is a write. */

@@ -10,7 +10,7 @@ import { mostCited, usualTime } from '../../parts/guarded/calls.ts';
 import { narrowerListHint, successesToClose } from '../../parts/guarded/scenario.ts';
 import { limit, type Measurement } from '../../parts/limits.ts';
 import type { Promises } from '../options.ts';
-import { callsSinceReady, citedUpTo, mayHaveWaited, type CallGroup, resultsOf, roundsOf } from './rounds.ts';
+import { type CallGroup, callsSinceReady, citedUpTo, mayHaveWaited, resultsOf, roundsOf } from './rounds.ts';
 import {
   describeFailures,
   describeThreshold,

@@ -7,6 +7,7 @@ import type { History, Nanos } from '#harness/core/model/types';
 import { itemAt } from '#harness/core/util/asserted';
 import { assert } from '#harness/core/util/errors';
 import { maxOf } from '#workloads/lib/sorted';
+import { isClientError } from '../../parts/dependency/statuses.ts';
 import {
   callsOf,
   type GuardedCall,
@@ -21,7 +22,6 @@ import {
 import { includesStatus, successesToClose } from '../../parts/guarded/scenario.ts';
 import { indicesOf } from '../../parts/history.ts';
 import { remembered } from '../../parts/remembered.ts';
-import { isClientError } from '../../parts/dependency/statuses.ts';
 import type { Promises } from '../options.ts';
 import { fewestFailures, type Result } from './threshold.ts';
 

@@ -4,7 +4,14 @@ import { milliseconds, seconds } from '#harness/core/model/define';
 import type { StepControls } from '#harness/core/model/steps';
 import type { Invocation, JsonObject, Nanos, Operation } from '#harness/core/model/types';
 import type { Given } from '../../parts/definition.ts';
-import { type Dependency, degrade, nameOf, promisesOf, requestsTo, stubsOf } from '../../parts/dependency/dependency.ts';
+import {
+  type Dependency,
+  degrade,
+  nameOf,
+  promisesOf,
+  requestsTo,
+  stubsOf,
+} from '../../parts/dependency/dependency.ts';
 import { tryOut } from '../../parts/try-out.ts';
 import { isComplete } from '../model.ts';
 import type { Promises } from '../options.ts';

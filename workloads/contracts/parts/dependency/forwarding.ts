@@ -6,12 +6,12 @@ import type { History, Invocation, Nanos, Operation } from '#harness/core/model/
 import { groupBy, groupsOf } from '#harness/core/util/groups';
 import { mistake } from '#harness/service/mistakes';
 import { ascending, countWhile, maxOf } from '#workloads/lib/sorted';
-import { type Dependency, requestsTo, tryThrough } from './dependency.ts';
 import { isOk } from '../history.ts';
 import { calledIn, never } from '../intervals.ts';
-import { createNames, keysOf, requireKey } from './keys.ts';
 import type { Measurement } from '../limits.ts';
 import { noiseOf } from '../limits.ts';
+import { type Dependency, requestsTo, tryThrough } from './dependency.ts';
+import { createNames, keysOf, requireKey } from './keys.ts';
 
 export interface Forwarded extends StubExchange {
   readonly call: Operation;

@@ -7,9 +7,9 @@ import { groupBy } from '#harness/core/util/groups';
 import { countWhile } from '#workloads/lib/sorted';
 import { statusOf } from '../completions.ts';
 import { type Dependency, requestsDuring, requestsTo } from '../dependency/dependency.ts';
+import { keysOf, namesIn } from '../dependency/keys.ts';
 import { indicesOf, injected } from '../history.ts';
 import { faultSpanOf, overlapsAny } from '../intervals.ts';
-import { keysOf, namesIn } from '../dependency/keys.ts';
 import { noiseOf } from '../limits.ts';
 import { remembered } from '../remembered.ts';
 

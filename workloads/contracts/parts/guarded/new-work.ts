@@ -3,8 +3,8 @@ import type { RecoveryControls } from '#harness/core/model/steps';
 import type { History, Invocation, Nanos, NodeId, Operation } from '#harness/core/model/types';
 import type { ContractService } from '#harness/service/contracts/contract';
 import { isRateLimited } from '../completions.ts';
-import { isOk } from '../history.ts';
 import { createNames } from '../dependency/keys.ts';
+import { isOk } from '../history.ts';
 import { breakerOf, untilHalfOpen } from './scenario.ts';
 
 interface NewWork {

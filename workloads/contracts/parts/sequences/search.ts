@@ -5,8 +5,8 @@ import type { StepControls } from '#harness/core/model/steps';
 import type { Checker, Verdict } from '#harness/core/model/verdict';
 import { isKnown } from '#harness/core/test/known';
 import { groupsOf } from '#harness/core/util/groups';
-import { injected } from '../history.ts';
 import { createNames } from '../dependency/keys.ts';
+import { injected } from '../history.ts';
 import { mayBeCanceled } from './cancellation.ts';
 import type { Sequences } from './definition.ts';
 import { describeDisturbance } from './disturbance.ts';
@@ -137,7 +137,10 @@ async function examine<Move>(search: SequenceSearch<Move>, round: readonly Play<
 }
 
 /** The shortest sequence comes first. What the rest of the history explains is no problem. */
-function newSuspectsIn<Move>(plays: readonly Play<Move>[], { controls, failures }: SequenceSearch<Move>): Suspect<Move>[] {
+function newSuspectsIn<Move>(
+  plays: readonly Play<Move>[],
+  { controls, failures }: SequenceSearch<Move>,
+): Suspect<Move>[] {
   const suspects = plays
     .toSorted((a, b) => a.sequence.length - b.sequence.length)
     .flatMap((play) => oneOfEachKind(play.problems.map((problem) => ({ play, problem }))))
@@ -207,7 +210,11 @@ async function shrinkFailures<Move>(search: SequenceSearch<Move>, scale: Scale):
   }
 }
 
-function report<Move>({ controls, sequences }: SequenceSearch<Move>, { play, problem }: Suspect<Move>, title: string): void {
+function report<Move>(
+  { controls, sequences }: SequenceSearch<Move>,
+  { play, problem }: Suspect<Move>,
+  title: string,
+): void {
   const reproduction = [title, ...linesOf(play.sequence, sequences.describe)];
   if (play.disturbance !== undefined) reproduction.push(describeDisturbance(play.disturbance));
   const pauses = injected(controls.soFar(), 'pause').filter(({ from }) => from < play.part.from);

@@ -6,8 +6,8 @@ import { type Anomaly, type Checker, invalid } from '#harness/core/model/verdict
 import { groupBy } from '#harness/core/util/groups';
 import { countBefore, requestsTo } from '../../parts/dependency/dependency.ts';
 import { callsOf, type Forwarded, forwardedTo, shownBy } from '../../parts/dependency/forwarding.ts';
-import { endOf, injected } from '../../parts/history.ts';
 import { keysOf } from '../../parts/dependency/keys.ts';
+import { endOf, injected } from '../../parts/history.ts';
 import { limit, noiseOf } from '../../parts/limits.ts';
 import type { Promises } from '../options.ts';
 import { type CheckResult, failuresAtEnd, isStillRising } from './check-results.ts';

@@ -2,9 +2,9 @@
 import type { StubExchange } from '#harness/core/measure/stub-traffic';
 import { milliseconds, seconds } from '#harness/core/model/define';
 import type { History, Nanos } from '#harness/core/model/types';
+import { isServerError } from '../../parts/dependency/statuses.ts';
 import { callsOf, followsSuccesses, type GuardedCall, slackOf } from '../../parts/guarded/calls.ts';
 import { remembered } from '../../parts/remembered.ts';
-import { isServerError } from '../../parts/dependency/statuses.ts';
 import type { Kind, Promises } from '../options.ts';
 
 export interface Attempt {

@@ -6,7 +6,7 @@ import { runsWith } from '#harness/core/model/revision';
 import type { Nanos, NodeId } from '#harness/core/model/types';
 import { type Unsettled, unsettledNote } from '../../unsettled.ts';
 import { despiteBackoff } from '../backoff.ts';
-import { presentNodes, type RoundState, removedNodes, type PlayState, without } from '../state.ts';
+import { type PlayState, presentNodes, type RoundState, removedNodes, without } from '../state.ts';
 import { hasExited } from '../writes/duty.ts';
 import { tryWrite } from '../writes/try-write.ts';
 

@@ -2,7 +2,7 @@
 
 import { lastChangeOf } from '#harness/core/measure/deaths';
 import type { Nanos, NodeId } from '#harness/core/model/types';
-import { majorityOf, presentNodes, type RoundState, removedNodes, type PlayState, without } from '../state.ts';
+import { majorityOf, type PlayState, presentNodes, type RoundState, removedNodes, without } from '../state.ts';
 
 export type Duty =
   /** They are too few to elect a leader. */
@@ -30,4 +30,5 @@ export const mayHungNodeLead = (round: RoundState): boolean =>
   round.disruptions.active.some(({ nemesis }) => nemesis === 'disk-slow') &&
   round.search.leaders.among(presentNodes(round)) === undefined;
 
-export const hasExited = ({ soFar }: PlayState, node: NodeId): boolean => lastChangeOf(soFar(), node)?.kind === 'crashed';
+export const hasExited = ({ soFar }: PlayState, node: NodeId): boolean =>
+  lastChangeOf(soFar(), node)?.kind === 'crashed';

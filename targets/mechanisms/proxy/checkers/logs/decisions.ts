@@ -80,7 +80,11 @@ function stepsOf(call: Call, timeoutMs: number): ProxyEvent[] {
  * The retry budget before each step, if calls earn and retries spend at the given ends of their intervals. The budget is
  * capped, so earning early and spending late leaves the least.
  */
-function budgetOver(steps: readonly ProxyEvent[], earnsAt: keyof Interval, spendsAt: keyof Interval): Map<ProxyEvent, number> {
+function budgetOver(
+  steps: readonly ProxyEvent[],
+  earnsAt: keyof Interval,
+  spendsAt: keyof Interval,
+): Map<ProxyEvent, number> {
   const timeOf = (step: ProxyEvent): Nanos => step[step.ended === undefined ? earnsAt : spendsAt];
   const before = new Map<ProxyEvent, number>();
   let budget = maxSavedRetries;
