@@ -49,10 +49,11 @@ export const client = {
 
 const urlOf = (node: string): string => `http://${node}:2380`;
 
-async function memberOf(post: Post, node: string): Promise<Member | undefined> {
-  const { members } = await post<{ members: Member[] }>('/v3/cluster/member/list', { linearizable: true });
-  return members.find(({ peerURLs }) => peerURLs.includes(urlOf(node)));
-}
+const membersOf = async (post: Post): Promise<Member[]> =>
+  (await post<{ members: Member[] }>('/v3/cluster/member/list', { linearizable: true })).members;
+
+const memberOf = async (post: Post, node: string): Promise<Member | undefined> =>
+  (await membersOf(post)).find(({ peerURLs }) => peerURLs.includes(urlOf(node)));
 
 // A hook is repeated if its answer was lost, so each looks at the members first.
 export const hooks = {
@@ -60,7 +61,10 @@ export const hooks = {
     post('/v3/maintenance/transfer-leadership', { targetID: (await memberOf(post, input))?.ID }),
   async leave({ input, post }) {
     const member = await memberOf(post, input);
-    if (member !== undefined) await post('/v3/cluster/member/remove', { ID: member.ID });
+    if (member === undefined) return;
+    // A new member starts only if `--initial-cluster` names exactly the members. Ours names all three, so only one may be out.
+    if ((await membersOf(post)).length < 3) throw new Error('Another member is out.');
+    await post('/v3/cluster/member/remove', { ID: member.ID });
   },
   async addLearner({ input, post }) {
     const member = await memberOf(post, input);
