@@ -10,7 +10,11 @@ export default only(
   defineService({
     name: 'service',
     nodes: 3,
-    container: (node, nodes) => ({ ...program(node, ...nodes), dataFolder: '/data' }),
+    container: (node, nodes) => ({
+      ...program(node, ...nodes),
+      environment: { EARLY_PURGE: process.env.EARLY_PURGE ?? '0' },
+      dataFolder: '/data',
+    }),
     inspect: '/status',
     // With its default features, one term may have several leaders in turn.
     leads: (state) => state.leads === true,

@@ -7,6 +7,7 @@ use openraft::storage::{LogFlushed, RaftLogStorage, RaftStateMachine};
 use openraft::*;
 use serde::{de::DeserializeOwned, Deserialize, Serialize};
 use serde_json::{json, Value};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{Cursor, Write};
 use std::sync::{Arc, Mutex};
@@ -126,6 +127,10 @@ impl RaftLogStorage<Types> for Log {
         self.record(Line::Truncate(id.index))
     }
     async fn purge(&mut self, id: LogId<u64>) -> Stored<()> {
+        // openraft asks for this before the snapshot that replaces these entries is stored. A crash in between stops the node for good.
+        while SAVED_INDEX.load(Ordering::SeqCst) < id.index && std::env::var("EARLY_PURGE").as_deref() != Ok("1") {
+            tokio::time::sleep(std::time::Duration::from_millis(1)).await;
+        }
         eprintln!("purge up to {id}");
         self.record(Line::Purge(id))
     }
@@ -139,6 +144,13 @@ struct State {
 #[derive(Clone, Default)]
 struct Machine(Arc<Mutex<State>>);
 
+/// The last entry that the stored snapshot covers.
+static SAVED_INDEX: AtomicU64 = AtomicU64::new(0);
+
+fn note_saved(state: &State) {
+    SAVED_INDEX.store(state.meta.last_log_id.map_or(0, |id| id.index), Ordering::SeqCst);
+}
+
 fn save_snapshot(state: &State) -> Snapshot<Types> {
     let bytes = serde_json::to_vec(state).unwrap();
     let mut file = fs::File::create("/data/snapshot.new").unwrap();
@@ -146,6 +158,7 @@ fn save_snapshot(state: &State) -> Snapshot<Types> {
     file.sync_all().unwrap();
     fs::rename("/data/snapshot.new", "/data/snapshot").unwrap();
     sync_folder();
+    note_saved(state);
     Snapshot { meta: state.meta.clone(), snapshot: Box::new(Cursor::new(bytes)) }
 }
 
@@ -348,6 +361,7 @@ async fn main() {
     let machine = Machine::default();
     if let Ok(bytes) = fs::read("/data/snapshot") {
         *machine.0.lock().unwrap() = serde_json::from_slice(&bytes).unwrap();
+        note_saved(&machine.0.lock().unwrap());
     }
     let raft =
         Raft::new(id(&names[0]), Arc::new(config.validate().unwrap()), Peer(0, None), Log::open(), machine.clone())

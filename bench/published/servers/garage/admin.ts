@@ -1,4 +1,5 @@
 /** Garage's administration: changes of the layout, and repairs. */
+import { createPrivateKey, createPublicKey } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ContractCall, QuorumOptions } from 'pitchpole';
 import { ask } from '../kit.ts';
@@ -9,6 +10,22 @@ interface Layout {
 }
 
 export const nodes = ['n1', 'n2', 'n3', 'n4'];
+
+/** In PKCS #8, the seed of an Ed25519 key follows these bytes. */
+const keyPrefix = '302e020100300506032b657004220420';
+const seedOf = (node: string): string => Buffer.from(node.padEnd(32)).toString('hex');
+
+/** A node's ID is its public key. Fixed keys let each node name its peers, which Garage itself stores only once a minute. */
+export function idOf(node: string): string {
+  const key = createPrivateKey({ key: Buffer.from(keyPrefix + seedOf(node), 'hex'), format: 'der', type: 'pkcs8' });
+  return createPublicKey(key).export({ format: 'der', type: 'spki' }).subarray(-32).toString('hex');
+}
+
+/** The variables that `start.sh` reads. */
+export const identityOf = (node: string): Record<string, string> => ({
+  NODE_KEY: Buffer.from(seedOf(node) + idOf(node), 'hex').toString('base64'),
+  PEERS: JSON.stringify(nodes.filter((peer) => peer !== node).map((peer) => `${idOf(peer)}@${peer}:3901`)),
+});
 
 export const roleOf = (id: string): object => ({ id, zone: id, capacity: 1e9, tags: [] });
 
@@ -27,8 +44,7 @@ async function changeLayout(call: ContractCall<string>, hasRole: boolean): Promi
   const layouts = await Promise.all(nodes.map((each) => admin<Layout>(address(each), 'GetClusterLayout')));
   const [{ version, roles }] = layouts as [Layout];
   if (layouts.some((layout) => layout.version !== version)) throw new Error('The nodes have different layouts.');
-  const { success } = await admin<{ success: object }>(address(input), 'GetNodeInfo?node=self');
-  const [id = ''] = Object.keys(success);
+  const id = idOf(input);
   if (roles.some((role) => role.id === id) !== hasRole) {
     await perform(call, 'UpdateClusterLayout', { roles: [hasRole ? roleOf(id) : { id, remove: true }] });
     await perform(call, 'ApplyClusterLayout', { version: version + 1 });

@@ -1,27 +1,20 @@
 // Four nodes of Garage, with three copies of each object. Objects are the registers.
 import { type ContractCall, defineService, quorum } from 'pitchpole';
 import { only, s3Request, started, textOf } from '../kit.ts';
-import { admin, hooks, nodes as names, roleOf } from './admin.ts';
+import { admin, hooks, identityOf, idOf, nodes, roleOf } from './admin.ts';
 
 const key = { id: `GK${'0'.repeat(24)}`, secret: '0'.repeat(64) };
 const s3Port = 3900;
 
 interface Status {
   readonly layoutVersion: number;
-  readonly nodes: readonly { readonly id: string; readonly addr: string; readonly hostname: string }[];
 }
 
 async function assemble(addresses: Readonly<Record<string, string>>): Promise<string | undefined> {
   const { n1 } = addresses;
   const statuses = await Promise.all(Object.values(addresses).map((at) => admin<Status>(at, 'GetClusterStatus')));
-  const nodes = [...new Map(statuses.flatMap((status) => status.nodes.map((node) => [node.id, node]))).values()];
   if (statuses[0]?.layoutVersion === 0) {
-    await admin(
-      n1,
-      'ConnectClusterNodes',
-      nodes.map(({ id, addr }) => `${id}@${addr}`),
-    );
-    const roles = nodes.map(({ id }) => roleOf(id));
+    const roles = nodes.map((node) => roleOf(idOf(node)));
     await admin(n1, 'UpdateClusterLayout', { roles });
     await admin(n1, 'ApplyClusterLayout', { version: 1 });
   }
@@ -40,15 +33,19 @@ const request = ({ node, address, key: name }: ContractCall<unknown>, method: st
 export default only(
   defineService({
     name: 'service',
-    nodes: names,
-    container: started(import.meta.url, 3903, s3Port),
+    nodes,
+    container(node) {
+      const container = started(import.meta.url, 3903, s3Port)(node);
+      return { ...container, environment: { ...container.environment, ...identityOf(node) } };
+    },
     assemble,
     implements: quorum({
       replicas: 3,
       readQuorum: 2,
       writeQuorum: 2,
       consistency: 'read-after-write',
-      survives: 'power-loss',
+      // Even with `metadata_fsync`, Garage runs SQLite with `synchronous = NORMAL`, which does not sync each commit.
+      survives: 'kill',
       client: {
         write: (call) => textOf(request(call, 'PUT', String(call.input))),
         read: async (call) => JSON.parse((await textOf(request(call, 'GET'), 404)) ?? 'null'),

@@ -11,11 +11,26 @@ const call = <Answer>(address: string | undefined, path: string, body?: object, 
 /** That of the cluster which was initialized last. */
 let key = '';
 
+/** When each node was last sent the key. A joining node that gets it twice can later stay active without the leadership of Raft. */
+const keySentAt = new Map<string, number>();
+const unsealTimeMs = 5000;
+
+async function unsealIfNeeded(address: string): Promise<Record<string, boolean>> {
+  const health = await call<Record<string, boolean>>(address, 'sys/health');
+  if (health.sealed === false) keySentAt.delete(address);
+  if (health.initialized && health.sealed && Date.now() - (keySentAt.get(address) ?? 0) > unsealTimeMs) {
+    keySentAt.set(address, Date.now());
+    await call(address, 'sys/unseal', { key });
+  }
+  return health;
+}
+
 async function initialize(address: string | undefined): Promise<void> {
   const shares = { secret_shares: 1, secret_threshold: 1 };
   const { keys, root_token: root } = await call<{ keys: [string]; root_token: string }>(address, 'sys/init', shares);
   [key] = keys;
-  await call(address, 'sys/unseal', { key });
+  keySentAt.clear();
+  await unsealIfNeeded(String(address));
   const createToken = () =>
     call<{ auth?: object }>(address, 'auth/token/create-orphan', { id: token, policies: ['root'] }, root);
   while ((await createToken()).auth === undefined) await sleep(500);
@@ -42,7 +57,7 @@ export default only(
     async assemble(addresses) {
       const { n1 } = addresses;
       if (!(await call<{ initialized: boolean }>(n1, 'sys/init')).initialized) await initialize(n1);
-      for (const address of Object.values(addresses)) await call(address, 'sys/unseal', { key });
+      for (const address of Object.values(addresses)) await unsealIfNeeded(address);
       const { data } = await call<{ data: { config: { servers: { voter: boolean }[] } } }>(
         n1,
         'sys/storage/raft/configuration',
@@ -52,8 +67,7 @@ export default only(
       return isReady ? 'three voters, and a secret can be written' : undefined;
     },
     async inspect(address) {
-      const { initialized, sealed, standby } = await call<Record<string, boolean>>(address, 'sys/health');
-      if (initialized && sealed) await call(address, 'sys/unseal', { key });
+      const { sealed, standby } = await unsealIfNeeded(address);
       return { isActive: sealed === false && standby === false };
     },
     leads: ({ isActive }) => isActive === true,
