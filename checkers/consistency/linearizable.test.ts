@@ -21,7 +21,7 @@ describe('a register', () => {
     ];
     const verdict = check([...staleRead('k1', 0, 1), ...staleRead('k2', 10, 1), ...staleRead('k1', 20, 3)]);
     expect(verdict.anomalies.map(({ operations }) => operations[0])).toEqual([2, 5]);
-    expect(verdict.summary).toContain('returned k1 = 1');
+    expect(verdict.summary).toContain('returned 1 for k1');
   });
 
   test('a read of the value before the last acknowledged write is a stale read, with its counterexample', () => {

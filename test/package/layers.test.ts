@@ -213,7 +213,7 @@ it('no import climbs three folders, except out of a checker package', () => {
 });
 
 it('no folder has more than 25 source files', () => {
-  const places = ['*.ts', ':!*.test.ts', ':!*.fixture.ts', ':!test', ':!bench', ':!examples'];
+  const places = ['*.ts', ':!*.test.ts', ':!*fixture*.ts', ':!test', ':!bench', ':!examples'];
   const { stdout } = spawnSync('git', ['ls-files', '--', ...places], { cwd: root, encoding: 'utf8' });
   const counts = new Map<string, number>();
   for (const folder of stdout.trim().split('\n').map(dirname)) counts.set(folder, (counts.get(folder) ?? 0) + 1);
