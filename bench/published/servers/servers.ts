@@ -51,5 +51,5 @@ export const servers: Readonly<Record<string, Server>> = {
   'redis-sentinel': {},
   tarantool: { ...debian('tarantool'), drivers: ['tarantool-driver@3'], fails: /not-converged|no-recovery/ },
   'valkey-cluster': conda('valkey-server=9.1.0'),
-  vault: { ...conda('vault=2.0.1'), fails: /stale-read|lost-write|unavailable/ },
+  vault: { ...conda('vault=2.0.1'), fails: /stale-read/ },
 };
