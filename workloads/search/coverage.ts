@@ -6,7 +6,7 @@ import { loadOperations } from '../../harness/core/measure/phases.ts';
 import { runsWith } from '../../harness/core/model/revision.ts';
 import { type HookOutcome, hookFault, hookOutcomeNote } from '../../harness/core/model/steps.ts';
 import type { Fault, NodeId } from '../../harness/core/model/types.ts';
-import type { SearchCoverage } from '../../harness/core/search/coverage.ts';
+import { type SearchCoverage, unansweredAuditOf } from '../../harness/core/search/coverage.ts';
 import type { Move } from '../../harness/core/search/round.ts';
 import { stepHeadings } from '../../harness/core/search/step-counts.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
@@ -133,7 +133,7 @@ function goalsOfPower(faults: readonly Fault[]): Goal[] {
 const goalsOfReads = ({ generation, readUntil, tally }: PlayState): Goal[] => [
   ...(generation.replicas?.readers ?? []).map((node): Goal => [`no read reached ${node}`, readUntil.has(node)]),
   // Never listed as reached, so that no other trial makes up for a node that may be stuck.
-  ...tally.unanswered.map((node): Goal => [`${node} did not answer the last audit`, false]),
+  ...tally.unanswered.map((node): Goal => [unansweredAuditOf(node), false]),
 ];
 
 const goalsOfProgress = ({ cluster, tally }: PlayState): Goal[] =>

@@ -141,6 +141,8 @@ export interface SearchedTrials<Run = RunResult> extends SearchTotals {
   readonly failures: readonly DistinctFailure<Run>[];
   /** The first trials without a verdict. */
   readonly undecided?: readonly Run[];
+  /** The first trial that passed although a node did not answer its last audit. */
+  readonly unanswered?: Run;
   /** What the trials have reached of each server that ran as a Linux program in the simulator. */
   readonly code?: readonly ProgramCode[];
 }

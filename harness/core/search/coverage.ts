@@ -1,6 +1,6 @@
 /** What a search has tried. One short trial tries little, so the trials of a search are added up before anything is called untested. */
 import { formatCount } from '../measure/format.ts';
-import type { History, Tried } from '../model/types.ts';
+import type { History, NodeId, Tried } from '../model/types.ts';
 import { defined } from '../util/defined.ts';
 
 export type SearchCoverage = {
@@ -38,6 +38,14 @@ export const addCoverage = (a: SearchCoverage, b: SearchCoverage): SearchCoverag
 const addCounts = (some: Counts, others: Counts): Counts => merge(some, others, (one, other) => one + other);
 
 export const missedGoals = ({ goals }: SearchCoverage): string[] => Object.keys(goals).filter((goal) => !goals[goal]);
+
+const unanswered = ' did not answer the last audit';
+
+/** The goal that a node misses if it used to serve reads, and may now be stuck. */
+export const unansweredAuditOf = (node: NodeId): string => `${node}${unanswered}`;
+
+export const hasUnansweredAudit = (coverage: SearchCoverage): boolean =>
+  missedGoals(coverage).some((goal) => goal.endsWith(unanswered));
 
 /** A program may have thousands of assertions. */
 const maxItems = 40;

@@ -78,7 +78,9 @@ export function addTrials(a: TrialTotals, b: TrialTotals): TrialTotals {
 }
 
 /** Lists what keeps a search without a new violation from being a plain pass. */
-export function concernsOfSearch(search: SearchTotals): Concern[] {
+export function concernsOfSearch(
+  search: SearchTotals & { readonly unanswered?: { readonly file?: string } },
+): Concern[] {
   const { coverage, nemeses, storedNemeses, untested = [], caveats = [] } = search;
   const lack = whyNoEvidence(search);
   if (lack !== undefined) return [{ kind: 'no-evidence', because: lack }];
@@ -86,7 +88,11 @@ export function concernsOfSearch(search: SearchTotals): Concern[] {
   const missed =
     storedNemeses?.filter((name) => !nemeses.includes(name)).map((name) => `${name} was never injected`) ??
     missedGoals(coverage);
-  const gaps = [...missed, ...untested, ...caveats].map((because): Concern => ({ kind: 'not-tried', because }));
+  const { file } = search.unanswered ?? {};
+  const example = file === undefined ? [] : [`the first trial with an unanswered audit is stored as ${file}`];
+  const gaps = [...missed, ...example, ...untested, ...caveats].map(
+    (because): Concern => ({ kind: 'not-tried', because }),
+  );
   return [...concernsOfSteps(coverage), ...gaps];
 }
 

@@ -24,7 +24,7 @@ export function mapRuns(finding: Finding, map: (run: RunResult) => RunResult): F
 }
 
 export const mapSearch = <From, To>(
-  { undecided, ...search }: SearchedTrials<From>,
+  { undecided, unanswered, ...search }: SearchedTrials<From>,
   map: (run: From) => To,
 ): SearchedTrials<To> => ({
   ...search,
@@ -35,4 +35,5 @@ export const mapSearch = <From, To>(
     ...(others && { others: others.map((other) => map(other)) }),
   })),
   ...(undecided && { undecided: undecided.map((run) => map(run)) }),
+  ...(unanswered && { unanswered: map(unanswered) }),
 });

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { seconds } from '../../core/model/define.ts';
 import type { RunResult, SearchedTrials, Shard } from '../../core/model/finding.ts';
 import { invalid } from '../../core/model/verdict.ts';
+import { unansweredAuditOf } from '../../core/search/coverage.ts';
 import { noTrials, type TrialTotals } from '../../core/search/trials.ts';
 import { defined } from '../../core/util/defined.ts';
 import type { SimOptions } from '../runners/session.ts';
@@ -49,6 +50,7 @@ async function searchOf(drafts: readonly Draft[], keepGoing = false, shard?: Sha
         faults: 1,
         doubts: [],
         milliseconds: 1,
+        file: `${seed}.jsonl`,
       };
       stored.add(seed);
       return {
@@ -156,4 +158,15 @@ test('a trial without a verdict is stored, and a shard that passes does not outv
   const merged = mergeSearches([passing.search, doubtful.search], []) as SearchedTrials;
   expect(concludeSearch(job.test, merged, undefined, { interrupted: false }).outcome).toBe('INCONCLUSIVE');
   expect(merged.undecided?.map(({ seed }) => seed)).toEqual([11]);
+});
+
+test('the first trial in which a node may be stuck is stored and named, also by merged shards', async () => {
+  const stuck = { coverage: { ...noTrials.coverage, goals: { [unansweredAuditOf('n2')]: false } } };
+  const [partial, passing] = [await searchOf([{}, stuck, stuck]), await searchOf([{}, {}, {}])];
+  expect(partial.stored).toEqual([10, 11]);
+  const merged = mergeSearches([passing.search, partial.search], []) as SearchedTrials;
+  expect(concludeSearch(job.test, merged, undefined, { interrupted: false })).toMatchObject({
+    outcome: 'PASS',
+    because: expect.stringMatching(/Partial: n2 did not answer the last audit; .* is stored as 11\.jsonl$/),
+  });
 });

@@ -145,7 +145,7 @@ export async function searchByTrials(
   if (plan.kind === 'stored' && plan.isShrunk)
     totals = { ...totals, untested: [...(totals.untested ?? []), onlyShrunkSteps] };
 
-  const { undecided } = kept;
+  const { undecided, unanswered } = kept;
   const needsSample = kept.failures.length + undecided.length === 0;
   if (!needsSample && kept.sample !== undefined) runner.discard?.(kept.sample);
   const sample = needsSample && kept.sample !== undefined ? await runner.keep(kept.sample) : undefined;
@@ -164,7 +164,7 @@ export async function searchByTrials(
   }
   if (sample?.valid !== 'invalid' && sample?.unrepeatable !== undefined)
     noteUnrepeated(sample.seed, sample.unrepeatable);
-  const shown = told[0]?.run ?? undecided[0] ?? sample;
+  const shown = told[0]?.run ?? undecided[0] ?? sample ?? unanswered;
   const code = (await runner.reachedCode?.()) ?? [];
   return {
     search: {
@@ -174,6 +174,7 @@ export async function searchByTrials(
       growth: [growth],
       failures: told,
       ...(undecided.length > 0 && { undecided }),
+      ...defined({ unanswered }),
       ...(code.length > 0 && { code }),
     },
     verified: { ...verified, tried: totals.trials, failed: [...new Set(told.map(({ run }) => run))].map(withoutFiles) },
