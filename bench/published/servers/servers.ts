@@ -28,7 +28,7 @@ export const servers: Readonly<Record<string, Server>> = {
     image: {
       upon: jdk,
       packages: [],
-      jars: ['org.apache.kafka:kafka_2.13:4.3.1', 'org.apache.logging.log4j:log4j-slf4j-impl:2.25.5'],
+      jars: ['org.apache.kafka:kafka_2.13:4.4.0', 'org.apache.logging.log4j:log4j-slf4j-impl:2.25.5'],
     },
     drivers: ['kafkajs@2.2.4'],
   },

@@ -1,8 +1,7 @@
 /** Garage's administration: changes of the layout, and repairs. */
 import { createPrivateKey, createPublicKey } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { ContractCall, QuorumOptions } from 'pitchpole';
-import { ask } from '../kit.ts';
+import { ask, waitFor } from '../kit.ts';
 
 interface Layout {
   readonly version: number;
@@ -49,12 +48,10 @@ async function changeLayout(call: ContractCall<string>, hasRole: boolean): Promi
     await perform(call, 'UpdateClusterLayout', { roles: [hasRole ? roleOf(id) : { id, remove: true }] });
     await perform(call, 'ApplyClusterLayout', { version: version + 1 });
   }
-  for (let turn = 0; turn < 50; turn++) {
+  await waitFor('the end of the older layouts', 500, async () => {
     const { versions } = await admin<{ versions: { status: string }[] }>(address(node), 'GetClusterLayoutHistory');
-    if (versions.every(({ status }) => status !== 'Draining')) return;
-    await sleep(500);
-  }
-  throw new Error('An older layout is still in use.');
+    return versions.every(({ status }) => status !== 'Draining');
+  });
 }
 
 export const hooks = {

@@ -1,6 +1,6 @@
 /** What an administrator does to the topic. Each hook has a connection of its own. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { ContractCall, LogOptions } from 'pitchpole';
+import { waitFor } from '../kit.ts';
 import { type Admin, kafkaAt } from './kafkajs.ts';
 
 export const topic = 'test';
@@ -26,12 +26,10 @@ const hook =
 
 async function reassign(admin: Admin, replicas: readonly number[]): Promise<void> {
   await admin.alterPartitionReassignments({ topics: [{ topic, partitionAssignment: [{ partition: 0, replicas }] }] });
-  for (let turn = 0; turn < 50; turn++) {
+  await waitFor('the reassignment', 500, async () => {
     const [now] = (await admin.fetchTopicMetadata({ topics: [topic] })).topics[0].partitions;
-    if (now.replicas.length === replicas.length && replicas.every((broker) => now.isr.includes(broker))) return;
-    await sleep(500);
-  }
-  throw new Error('The reassignment is not complete.');
+    return now.replicas.length === replicas.length && replicas.every((broker) => now.isr.includes(broker));
+  });
 }
 
 export const hooks = {

@@ -1,7 +1,6 @@
 // Valkey Cluster. One shard has all slots and two replicas. Two more primaries have one slot each, and vote in its failovers.
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type ContractCall, defineService, replication } from 'pitchpole';
-import { only, started, three } from '../kit.ts';
+import { only, started, three, waitFor } from '../kit.ts';
 import { type Call, client, command } from '../redis.ts';
 
 const slots = { n1: [2, 16_383], v1: [0, 0], v2: [1, 1] };
@@ -27,11 +26,9 @@ const inShard = <Input>(call: Call<Input>): Call<Input> => ({ ...call, key: `{a}
 /** Valkey gives a manual failover up after five seconds. */
 async function switchover({ input, address }: ContractCall<string>): Promise<void> {
   await command(address(input), 'cluster', 'failover');
-  for (let turn = 0; turn < 60; turn++) {
-    if ((await command(address(input), 'role')).startsWith('master')) return;
-    await sleep(100);
-  }
-  throw new Error(`${input} has not become the primary.`);
+  await waitFor(`${input} to become the primary`, 120, async () =>
+    (await command(address(input), 'role')).startsWith('master'),
+  );
 }
 
 export default only(
