@@ -46,6 +46,6 @@ it('erases a new member only when it is surely out, starts it as a learner, and 
 it('gives up with the disk untouched if the removal stays in doubt', async () => {
   const { round, events } = fakeGroup({ hasNewMembers: true, unanswered: 'leave' });
   round.removals.push({ node: 'n3', isCertain: false });
-  await expect(requireAllMembers(round)).rejects.toThrow('did not add n3 again');
+  await expect(requireAllMembers(round)).rejects.toThrow('the hook `leave` kept failing for n3');
   expect(new Set(events)).toEqual(new Set(['leave n3']));
 });

@@ -114,7 +114,10 @@ export async function rejoin(round: RoundState): Promise<boolean> {
 export async function requireAllMembers(round: RoundState): Promise<void> {
   const isComplete = await rejoin(round);
   if (isComplete) return;
-  const [{ node, isLearner }] = round.removals as [Removal];
+  const [removal] = round.removals as [Removal];
+  const { node, isLearner } = removal;
+  if (mustLeaveFirst(round.search, removal))
+    round.search.giveUp(`the hook \`leave\` kept failing for ${node}, so it could not be added again`);
   const hook = hasHook(round.search, 'addLearner') && !isLearner ? 'addLearner' : 'join';
   round.search.giveUp(`the hook \`${hook}\` did not add ${node} again`);
 }

@@ -81,9 +81,15 @@ async function reconfigure(call: ContractCall<string>, votes?: number): Promise<
   await send(call, { replSetReconfig: { ...config, members, version: config.version + 1 }, maxTimeMS: 4000 });
 }
 
+const stepDown = (call: ContractCall<unknown>) => send(call, { replSetStepDown: 3, secondaryCatchUpPeriodSecs: 2 });
+
 export const hooks = {
-  transfer: (call) => send(call, { replSetStepDown: 3, secondaryCatchUpPeriodSecs: 2 }),
-  leave: (call) => reconfigure(call),
+  transfer: stepDown,
+  async leave(call) {
+    // A primary cannot remove itself. The call then fails, and the search asks the next primary.
+    if (call.input === call.node) await stepDown(call);
+    await reconfigure(call);
+  },
   addLearner: (call) => reconfigure(call, 0),
   join: (call) => reconfigure(call, 1),
   maintain: {
