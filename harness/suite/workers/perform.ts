@@ -5,6 +5,7 @@ import { formatCount } from '../../core/measure/format.ts';
 import type { RunResult, Verified } from '../../core/model/finding.ts';
 import { isSystem } from '../../core/model/target-kinds.ts';
 import type { TrialProbes } from '../../core/model/world.ts';
+import { hasUnansweredAudit } from '../../core/search/coverage.ts';
 import { relevantNames } from '../../core/test/known.ts';
 import { expects, mustPass } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
@@ -185,8 +186,10 @@ async function executeTrial(context: Context, task: TaskOf<'trial'>): Promise<Ta
   const { history, interrupted: _, ...run } = withFewAnomalies(result);
   const isPeer = run.hash !== undefined && run.valid !== 'unknown';
   const effort = !isPeer ? undefined : budget?.effortOf(history);
-  const evidence = run.valid !== 'valid' && { run: { ...run, history }, logs: readLogs() };
-  return { kind: 'trial', ...trialOf(run, history), ...evidence, ...defined({ effort, hits: codeWatch?.hits() }) };
+  const played = trialOf(run, history);
+  const mayBeStored = run.valid !== 'valid' || hasUnansweredAudit(played.totals.coverage);
+  const evidence = mayBeStored && { run: { ...run, history }, logs: readLogs() };
+  return { kind: 'trial', ...played, ...evidence, ...defined({ effort, hits: codeWatch?.hits() }) };
 }
 
 async function crashTrials(context: Context, { seed, count }: TaskOf<'crash-trials'>): Promise<TaskResult> {
