@@ -152,6 +152,12 @@ describe.skipIf(lacksLinux('simulated Linux programs'))('a Linux program', { tim
     });
   });
 
+  test('does not wait for the limit of CPU time again if a loop that counts comes again', {
+    tags: 'release',
+  }, async () => {
+    expect((await runCase(['count_twice'])).printed()).toEqual(['turns[1] < turns[0] / 5 = 1']);
+  });
+
   test('lets other threads run if one counts for ever, and then ends the run', async () => {
     const lines: string[] = [];
     const bed = await startCase(['count_for_ever'], { logCall: (line) => lines.push(line) });

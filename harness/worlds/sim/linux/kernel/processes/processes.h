@@ -160,8 +160,9 @@ typedef enum { SPIN_STEP_AGAIN, SPIN_PREEMPT, SPIN_NOT_FOUND } SpinStep;
 typedef struct {
   // Hashes of the general and vector registers, and of the general ones with the flags.
   uint64_t registers, with_flags;
-  uint64_t place;   // a hash of the instruction pointer and the stack pointer
-  bool tests_flags; // whether the next instruction is a conditional one
+  uint64_t instruction; // the instruction pointer
+  uint64_t place;       // a hash of the instruction pointer and the stack pointer
+  bool tests_flags;     // whether the next instruction is a conditional one
 } SpinState;
 void start_spin_timer(void);
 // Called at each tick of that timer. Returns whether to single-step the thread.

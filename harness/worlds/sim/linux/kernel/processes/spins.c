@@ -9,7 +9,9 @@
 // all the same, since the run could not go on otherwise. The value of that counter then depends on real time.
 //
 // A loop that counts in its registers, as a JVM's interpreter does for its compiler, cannot be told from a long
-// computation. It is stopped only at the limit of CPU time, and then only its instructions must repeat.
+// computation. It is stopped only at the limit of CPU time, and then only its instructions must repeat. The run
+// then depends on real time anyway, so that loop is stopped at once if it comes again. In yamux, each reader of a
+// closed session spins in a `select` of Go, which draws random numbers.
 #include "processes.h"
 
 #define TICK (10 * MILLISECOND)
@@ -18,6 +20,8 @@
 #define MAX_SPINS 100
 // After that CPU time, the loop is looked for at each tick, for this long.
 #define LAST_LOOK_TIME SECOND
+// A loop with random branches may need many looks.
+#define TICKS_FOR_KNOWN_LOOP 100
 
 #define MAX_LOOP_LENGTH 4000U
 // A step takes microseconds, so a short computation is only examined for a short loop.
@@ -33,13 +37,15 @@ static unsigned long calls_at_last_tick;
 static long silent_ticks;
 
 static unsigned longest_loop;
+// An instruction of the last loop that was stopped although it counted.
+static uint64_t counting_instruction;
 
 static struct {
   unsigned count, limit;
   SpinState *states;
   // For each step, how many of the last states equal the first ones, as in the search of Knuth, Morris and Pratt.
   unsigned *overlaps;
-  bool has_counter, ignores_registers;
+  bool has_counter, ignores_registers, must_be_known;
   const SpinState *stop;
 } loop;
 
@@ -55,12 +61,15 @@ bool suspects_spin(void) {
   loop.count = 0;
   loop.stop = NULL;
   loop.ignores_registers = silent_ticks * TICK >= MAX_CPU_TIME || (current->spins > 0 && current->counts_in_spin);
+  // Stepping is slow, so a long computation is examined less and less often.
+  bool is_power_of_two = (silent_ticks & (silent_ticks - 1)) == 0;
+  loop.must_be_known =
+      !loop.ignores_registers && counting_instruction != 0 && !is_power_of_two && silent_ticks < TICKS_FOR_KNOWN_LOOP;
+  loop.ignores_registers |= loop.must_be_known;
   if (loop.ignores_registers) {
     loop.limit = MAX_LOOP_LENGTH;
     return true;
   }
-  // Stepping is slow, so a long computation is examined less and less often.
-  bool is_power_of_two = (silent_ticks & (silent_ticks - 1)) == 0;
   if (silent_ticks >= 2 && is_power_of_two) {
     loop.limit = MIN(MAX(silent_ticks * LOOP_LENGTH_PER_TICK, longest_loop), MAX_LOOP_LENGTH);
     return true;
@@ -115,6 +124,13 @@ static const SpinState *choose_stop(unsigned period) {
   return lowest;
 }
 
+static bool is_known(unsigned period) {
+  for (const SpinState *state = loop.states; state < loop.states + period; state++) {
+    if (state->instruction == counting_instruction) return true;
+  }
+  return false;
+}
+
 SpinStep follow_spin(SpinState state) {
   if (loop.ignores_registers) state.registers = state.with_flags = state.place;
   if (loop.stop != NULL) {
@@ -124,9 +140,11 @@ SpinStep follow_spin(SpinState state) {
   unsigned period = add_step(state);
   if (period > loop.limit) return SPIN_NOT_FOUND;
   if (loop.count < MAX(ROUNDS * period, MIN_STEPS)) return SPIN_STEP_AGAIN;
+  if (loop.must_be_known && !is_known(period)) return SPIN_NOT_FOUND;
   if (!examine_counters(period)) loop.stop = choose_stop(period);
   if (loop.stop == NULL) return SPIN_NOT_FOUND;
   longest_loop = MAX(longest_loop, period);
+  if (loop.ignores_registers) counting_instruction = loop.stop->instruction;
   return SPIN_STEP_AGAIN;
 }
 

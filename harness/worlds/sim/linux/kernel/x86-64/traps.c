@@ -51,6 +51,7 @@ static void on_step(Registers *registers, const uint8_t *vectors) {
   uint64_t of_vectors = hash_words(0, vectors + FIRST_VECTOR, VECTORS_END - FIRST_VECTOR);
   SpinState state = {
       .registers = hash_words(of_vectors, registers, offsetof(Registers, flags)),
+      .instruction = registers->rip,
       .place = hash_words(registers->rip, &registers->rsp, sizeof registers->rsp),
       .tests_flags = is_conditional((uint8_t *)registers->rip),
       .with_flags = hash_words(registers->flags & PROGRAM_FLAGS, registers, offsetof(Registers, flags)),

@@ -118,6 +118,24 @@ CASE(count_for_ever) {
   for (;;) is_released++;
 }
 
+__attribute__((noinline)) static unsigned long count_until_released(void) {
+  unsigned long turns = 0;
+  while (!is_released) turns++;
+  return turns;
+}
+
+CASE(count_twice) {
+  unsigned long turns[2];
+  for (int i = 0; i < 2; i++) {
+    pthread_t releaser;
+    is_released = 0;
+    pthread_create(&releaser, NULL, release_later, NULL);
+    turns[i] = count_until_released();
+    pthread_join(releaser, NULL);
+  }
+  SHOW(turns[1] < turns[0] / 5);
+}
+
 CASE(ring) {
   if (syscall(SYS_io_uring_setup, 1, buffer) < 0) exit(1);
 }
