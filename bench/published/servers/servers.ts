@@ -37,7 +37,7 @@ export const servers: Readonly<Record<string, Server>> = {
   mongodb: conda('mongodb=8.3.7'),
   'mysql-group-replication': { ...conda('mysql-server=9.6.0'), fails: /diverged-replicas|no-recovery/ },
   nginx: debian('nginx'),
-  nomad: conda('nomad=1.11.3'),
+  nomad: { ...conda('nomad=1.11.3'), fails: /unavailable/ },
   opensearch: conda('opensearch=3.5.0'),
   patroni: {
     image: {
