@@ -81,6 +81,8 @@ const firstRevisionWith = {
   operatorMoves: 5,
   /** The history has each new leader that a step of the search has waited for, even if no periodic sample shows it. */
   awaitedLeaders: 5,
+  /** A node that has not answered an audit gets another when TCP's backoff is over. */
+  auditsAfterBackoff: 5,
 };
 
 export const runsWith = (

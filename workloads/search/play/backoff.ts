@@ -30,11 +30,20 @@ export function endOfBackoff(history: Pick<History, 'faults'>): Nanos {
   return end;
 }
 
+const usesTcp = ({ cluster }: PlayState): boolean => cluster.world !== 'sim' || cluster.simulatesPrograms === true;
+
+/** Waits until no connection backs off. Resolves to whether one may have done so after `since`. */
+export async function awaitEndOfBackoff(search: PlayState, since: Nanos): Promise<boolean> {
+  const end = endOfBackoff(search.soFar());
+  if (!usesTcp(search) || end <= since) return false;
+  await search.sleep(Math.max(0, end - search.now()));
+  return true;
+}
+
 /** Resets the connections of the nodes, if their backoff could take much of the time that they have to serve again. */
 export async function endBackoff(search: PlayState, nodes: readonly NodeId[], limit: Nanos): Promise<void> {
-  const { cluster, tryInject, note } = search;
-  const usesTcp = cluster.world !== 'sim' || cluster.simulatesPrograms;
-  if (!usesTcp || !mayBackOff(search, limit)) return;
+  const { tryInject, note } = search;
+  if (!usesTcp(search) || !mayBackOff(search, limit)) return;
   const resets = await Promise.all(nodes.map((target) => tryInject('reset', { target })));
   await Promise.all(resets.map((reset) => reset?.heal()));
   if (resets.every((reset) => reset === undefined)) return;

@@ -2,11 +2,13 @@
 
 import { isOk } from '#harness/core/measure/outcomes';
 import { milliseconds } from '#harness/core/model/define';
+import { runsWith } from '#harness/core/model/revision';
 import type { Nanos, NodeId } from '#harness/core/model/types';
 import { groupsOf } from '#harness/core/util/groups';
 import { calledIn } from '../../lib/timeline.ts';
 import { contentOf } from '../audit.ts';
 import { catchUpTimeout, type Replicas } from '../generation.ts';
+import { awaitEndOfBackoff } from './backoff.ts';
 import { type PlayState, without } from './state.ts';
 
 const retryPause = milliseconds(200);
@@ -23,14 +25,29 @@ export async function readServingNodes(
   replicas: Replicas,
   except: readonly NodeId[],
 ): Promise<NodeId[]> {
+  const start = search.now();
   const asked = without(replicas.readers, except);
   const timeout = search.allServeReads ? catchUpTimeout(search.generation.reactsWithin) : 0;
   const answers = await Promise.all(asked.map((node) => servesReads(search, replicas, node, timeout)));
   const serving = asked.filter((_, position) => answers[position]);
   search.allServeReads ||= serving.length === replicas.readers.length;
   const read = await readAt(search, replicas, serving);
-  if (search.allServeReads) search.tally.unanswered = without(asked, read);
-  return read;
+  if (!search.allServeReads) return read;
+  const late = await readAfterBackoff(search, replicas, without(asked, read), start);
+  search.tally.unanswered = without(asked, [...read, ...late]);
+  return [...read, ...late];
+}
+
+/** Gives the nodes a second audit if they may not have heard the others during the first, which began at `start`. */
+async function readAfterBackoff(
+  search: PlayState,
+  replicas: Replicas,
+  nodes: readonly NodeId[],
+  start: Nanos,
+): Promise<NodeId[]> {
+  if (nodes.length === 0 || !runsWith('auditsAfterBackoff', search.soFar().header)) return [];
+  const mayHaveBackedOff = await awaitEndOfBackoff(search, start);
+  return mayHaveBackedOff ? readAt(search, replicas, nodes) : [];
 }
 
 export async function servesReads(
