@@ -34,7 +34,7 @@ export const servers: Readonly<Record<string, Server>> = {
   },
   kvrocks: conda('kvrocks=2.14.0'),
   minio: { ...conda('minio-server=2025.01.20.14.49.07'), fails: /lost-write|stale-read/ },
-  mongodb: conda('mongodb=8.3.7'),
+  mongodb: { ...conda('mongodb=8.3.7'), fails: /unavailable/ },
   'mysql-group-replication': { ...conda('mysql-server=9.6.0'), fails: /diverged-replicas|no-recovery/ },
   nginx: debian('nginx'),
   nomad: { ...conda('nomad=1.11.3'), fails: /unavailable/ },
