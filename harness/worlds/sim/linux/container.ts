@@ -21,7 +21,7 @@ import { OpenFiles } from './files/open-files.ts';
 import { startWriteBack } from './files/write-back.ts';
 import { Gaps } from './gaps.ts';
 import { explainHalt, Halt } from './halts.ts';
-import type { KernelTools } from './link/addon.ts';
+import type { LinuxHost } from './host.ts';
 import { Link } from './link/link.ts';
 import type { Notice } from './link/protocol.ts';
 import { CallLog } from './log/call-log.ts';
@@ -73,13 +73,13 @@ export class Container implements RunningProgram {
   /** @param receive gets the standard output in place of the log. The program then has an input. */
   constructor(
     parts: Pick<System, 'machine' | 'options' | 'tree' | 'cpus'>,
-    tools: KernelTools,
+    host: LinuxHost,
     receive?: (text: string) => void,
   ) {
     const { machine, options } = parts;
     this.receive = receive;
     const link = new Link(
-      tools,
+      host,
       (notice) => this.take(notice),
       () => {
         this.poll?.();
@@ -102,6 +102,7 @@ export class Container implements RunningProgram {
       mappings: new Mappings(files),
       processes: this.processes,
       gaps,
+      masksCpu: host.masksCpu,
       breakpoints: options.codeWatch && new Breakpoints(link, options.codeWatch),
       post,
     };

@@ -28,6 +28,13 @@ describe.skipIf(lacksLinux('simulated Linux programs'))('a Linux program', { tim
     expect(await outputOf(2)).not.toEqual(first);
   });
 
+  test('gets `std::random_device` from the seed, even if the processor cannot hide `rdrand`', async () => {
+    const outputOf = async (seed: number) => (await runCase(['random_device'], {}, seed)).printed();
+    const first = await outputOf(1);
+    expect(await outputOf(1)).toEqual(first);
+    expect(new Set([...first, ...(await outputOf(2))]).size).toBe(4);
+  });
+
   test('is not preempted in a loop that ends by itself, which would depend on real time', async () => {
     const lines: string[] = [];
     await runCase(['count_in_memory'], { logCall: (line) => lines.push(line) });

@@ -17,6 +17,8 @@ export interface System {
   readonly machine: Machine;
   readonly options: LinuxOptions;
   readonly cpus: number;
+  /** False if programs see the features of the real processor. */
+  readonly masksCpu: boolean;
   readonly link: Link;
   readonly gaps: Gaps;
   readonly tree: Tree;

@@ -17,6 +17,21 @@ export const kernelCompilerFlags = [
   `-Wl,-Ttext-segment=0x${kernelAddress.toString(16)},--no-relax`,
 ];
 
+/** A function that returns four bytes of `getrandom`. */
+export const drawFromKernel = Buffer.from(
+  [
+    '50', // push %rax
+    '4889e7', // mov %rsp, %rdi
+    'be04000000', // mov $4, %esi
+    '31d2', // xor %edx, %edx
+    'b83e010000', // mov $SYS_getrandom, %eax
+    '0f05', // syscall
+    '58', // pop %rax
+    'c3', // ret
+  ].join(''),
+  'hex',
+);
+
 /** The flags of `open`. */
 export const Open = {
   accessMode: 3,

@@ -1,12 +1,13 @@
 /** Maps files into a process's memory. */
 import { Errno, isFile, Mapping, Protection, roundUp } from '../abi.ts';
+import { offsetOfRandomDevice } from '../elf/random-device.ts';
 import { pagesOf, syncContents } from '../files/contents.ts';
 import { FileMemory } from '../files/file-memory.ts';
 import type { Inode } from '../files/inode.ts';
 import { canRead, canWrite } from '../files/open-files.ts';
 import { otherFilesOf } from '../files/other-files.ts';
 import type { Process, System } from '../system.ts';
-import { pageSize } from '../x86-64.ts';
+import { drawFromKernel, pageSize } from '../x86-64.ts';
 import type { Handlers } from './call.ts';
 
 interface Range {
@@ -34,6 +35,7 @@ export const mappingCalls: Handlers = {
 
     const address = mapFile(system, inode, offset, range);
     noteCode(call.process, inode, offset, { ...range, address });
+    if (!isShared) seedRandomDevice(system, inode, offset, { ...range, address });
     if (changesFile) inode.memory?.allowWrites();
     if (isShared)
       system.mappings.add({ process: call.process.id, address, size: roundUp(range.size, pageSize), file, offset });
@@ -82,6 +84,22 @@ export function noteCode(process: Process, inode: Inode, offset: number, { addre
   if ((protection & Protection.execute) === 0) return;
   const others = process.code.filter((one) => one.address + one.size <= address || one.address >= address + size);
   process.code = [...others, { path: inode.lastPath, address, size, offset, bytes: () => inode.read(0, inode.size()) }];
+}
+
+/** Makes `std::random_device` follow the seed, if its code is in this private mapping. The changed pages stay writable. */
+export function seedRandomDevice(system: System, inode: Inode, offset: number, range: Range): void {
+  const { address, size, protection } = range;
+  if (system.masksCpu || (protection & Protection.execute) === 0) return;
+  const distance = (offsetOfRandomDevice(inode) ?? -1) - offset;
+  if (distance < 0 || distance + drawFromKernel.length > size) return;
+  const page = distance - (distance % pageSize);
+  mapFile(system, inode, offset + page, {
+    address: address + page,
+    size: distance - page + drawFromKernel.length,
+    protection: protection | Protection.write,
+    flags: Mapping.private | Mapping.fixed,
+  });
+  system.link.perform('poke', [address + distance], drawFromKernel);
 }
 
 export const mapZeros = ({ link }: System, { address, size, protection, flags }: Range): number =>

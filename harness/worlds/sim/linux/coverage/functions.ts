@@ -4,9 +4,9 @@ import type { ProgramFile } from '#harness/core/model/world';
 import type { Omissions } from '#harness/core/search/reached-code';
 import { Protection } from '../abi.ts';
 import { parseElf } from '../elf/elf.ts';
+import { type Read, type Section, sectionsOf, symbolsOf } from '../elf/sections.ts';
 import { readEntry } from '../image/layer.ts';
 import { functionsOfGo } from './go.ts';
-import { type Read, type Section, sectionsOf, symbolsOf } from './sections.ts';
 
 export interface ProgramFunction {
   /** Without a `package`, it is a symbol as the linker sees it, which `native-names.ts` explains. */

@@ -1,6 +1,6 @@
 /** Reads the table of functions and lines that the Go runtime uses for stack traces. A stripped program has it too. */
 import { longAt } from '../abi.ts';
-import { type Section, textAt } from './sections.ts';
+import { type Section, textAt } from '../elf/sections.ts';
 
 export interface GoFunction {
   readonly name: string;

@@ -1,8 +1,8 @@
 /** The functions of a Go program outside the standard library, with the places at which they begin or are inlined. */
 import { groupBy } from '#harness/core/util/groups';
+import type { Section } from '../elf/sections.ts';
 import type { ProgramFunction, ProgramFunctions } from './functions.ts';
 import { type GoFunction, goFunctionsOf, type Stretch } from './go-table.ts';
-import type { Section } from './sections.ts';
 
 /** Functions that the compiler makes up. */
 const generated = /^(type|go)[:.]\.|^(type|go):|-fm$|\.(go|defer)wrap\d+$|·dwrap·|^_cgo|\._C(func|2func|go)/;

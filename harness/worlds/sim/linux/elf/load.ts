@@ -2,7 +2,7 @@
 import { longs, Mapping, Protection, roundUp } from '../abi.ts';
 import type { Caller } from '../calls/call.ts';
 import { growStack, ticksPerSecond } from '../calls/limits.ts';
-import { mapFile, mapZeros, noteCode } from '../calls/mapping.ts';
+import { mapFile, mapZeros, noteCode, seedRandomDevice } from '../calls/mapping.ts';
 import type { Inode } from '../files/inode.ts';
 import { randomBytes } from '../system.ts';
 import { machineName, Open, pageSize, stackSize, stackTop } from '../x86-64.ts';
@@ -89,8 +89,10 @@ function mapSegment(
   const start = { address: address - lead, protection, flags: fixed };
   if (memorySize > fileSize) mapZeros(system, { ...start, size: lead + memorySize });
   if (fileSize === 0) return;
-  mapFile(system, inode, offset - lead, { ...start, size: lead + fileSize });
-  noteCode(process, inode, offset - lead, { ...start, size: lead + fileSize });
+  const range = { ...start, size: lead + fileSize };
+  mapFile(system, inode, offset - lead, range);
+  noteCode(process, inode, offset - lead, range);
+  seedRandomDevice(system, inode, offset - lead, range);
   // The variables that start as zero begin in the file's last page.
   const end = address + fileSize;
   if (memorySize > fileSize && protection & Protection.write)

@@ -4,7 +4,7 @@ import { basename } from 'node:path';
 import type { ThreadStack } from '#harness/core/trace/inside';
 import type { StackFrame } from '#harness/core/trace/stacks';
 import type { MappedCode } from '../../native/gdb.ts';
-import { sectionsOf } from '../coverage/sections.ts';
+import { sectionsOf } from '../elf/sections.ts';
 
 export interface Dump {
   readonly signal: number;

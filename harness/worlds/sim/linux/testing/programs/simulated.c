@@ -56,6 +56,20 @@ CASE(entropy) {
   pthread_join(printer, NULL);
 }
 
+// It has the name and the choice of libstdc++.
+__attribute__((noinline, target("rdrnd"))) unsigned draw(void) __asm__("_ZNSt13random_device9_M_getvalEv");
+unsigned draw(void) {
+  unsigned drawn, eax, ebx, ecx, edx;
+  __cpuid(1, eax, ebx, ecx, edx);
+  if (!(ecx & bit_RDRND) || !__builtin_ia32_rdrand32_step(&drawn)) syscall(SYS_getrandom, &drawn, sizeof drawn, 0);
+  return drawn;
+}
+
+CASE(random_device) {
+  unsigned (*volatile unknown_to_compiler)(void) = draw;
+  for (int i = 0; i < 2; i++) printf("%x\n", unknown_to_compiler());
+}
+
 CASE(spin_with_statistics) {
   static unsigned rounds;
   pthread_t releaser;

@@ -44,8 +44,12 @@ export function sectionsOf(read: Read): ReadonlyMap<string, Section> {
 }
 
 /** Empty for a stripped program. */
-export function symbolsOf(sections: ReadonlyMap<string, Section>): ElfSymbol[] {
-  const [table, names] = [sections.get('.symtab')?.bytes(), sections.get('.strtab')?.bytes()];
+export function symbolsOf(
+  sections: ReadonlyMap<string, Section>,
+  ofSymbols = '.symtab',
+  ofNames = '.strtab',
+): ElfSymbol[] {
+  const [table, names] = [sections.get(ofSymbols)?.bytes(), sections.get(ofNames)?.bytes()];
   if (table === undefined || names === undefined) return [];
   return Array.from({ length: Math.floor(table.length / symbolSize) }, (_, index) => {
     const at = index * symbolSize;
