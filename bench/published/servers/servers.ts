@@ -7,7 +7,7 @@ export interface Server {
   readonly image?: Omit<ImageRecipe, 'name'>;
   /** The npm packages that its config needs, and that this repository does not have. */
   readonly drivers?: readonly string[];
-  /** The anomalies of its traced failures. `docs/reference/servers.md` describes them. */
+  /** The anomalies of its traced failures. `servers.md` and `track-record.md` in `docs/reference` describe them. */
   readonly fails?: RegExp;
 }
 
@@ -51,5 +51,5 @@ export const servers: Readonly<Record<string, Server>> = {
   'redis-sentinel': {},
   tarantool: { ...debian('tarantool'), drivers: ['tarantool-driver@3'], fails: /not-converged|no-recovery/ },
   'valkey-cluster': conda('valkey-server=9.1.0'),
-  vault: { ...conda('vault=2.0.1'), fails: /stale-read/ },
+  vault: { ...conda('vault=2.0.1'), fails: /stale-read|lost-write|unavailable/ },
 };

@@ -33,9 +33,11 @@ async function reassign(admin: Admin, replicas: readonly number[]): Promise<void
 }
 
 export const hooks = {
-  trim: hook((admin, offset: number) =>
-    admin.deleteTopicRecords({ topic, partitions: [{ partition: 0, offset: String(offset) }] }),
-  ),
+  trim: hook(async (admin, offset: number) => {
+    // kafkajs looks for the leader in metadata that a new connection has not loaded yet.
+    await admin.fetchTopicOffsets(topic);
+    await admin.deleteTopicRecords({ topic, partitions: [{ partition: 0, offset: String(offset) }] });
+  }),
   leave: hook((admin, node: string) =>
     reassign(
       admin,

@@ -27,6 +27,7 @@ export interface Cluster extends Connection {
 export interface Admin extends Connection {
   createTopics(request: object): Promise<boolean>;
   deleteTopics(request: object): Promise<void>;
+  fetchTopicOffsets(topic: string): Promise<unknown>;
   deleteTopicRecords(request: object): Promise<void>;
   alterConfigs(request: object): Promise<unknown>;
   alterPartitionReassignments(request: object): Promise<void>;
