@@ -22,7 +22,7 @@ export const servers: Readonly<Record<string, Server>> = {
     ...debian('mariadb-server', 'galera-4', 'rsync', 'diffutils', 'iproute2', 'lsof'),
     fails: /lost-write|no-recovery/,
   },
-  garage: conda('garage=2.2.0'),
+  garage: { ...conda('garage=2.2.0'), fails: /node-crashed/ },
   gunicorn: debian('gunicorn', 'python3'),
   kafka: {
     image: {

@@ -100,16 +100,26 @@ public class Server extends QuorumPeerMain {
     return true;
   }
 
-  /** ZooKeeper stores its members beside this file, and rewrites it. So it is written only once. */
-  static String configFile(Properties settings) throws Exception {
+  /**
+   * ZooKeeper stores its members beside this file, and rewrites it. So it is written only at the first start, and for a node that was
+   * removed. As ZooKeeper's manual says for a node that joins, it then lists the last known members, and the node as an observer.
+   */
+  static String configFile(Properties settings, long id) throws Exception {
     var file = Path.of(DATA, "zoo.cfg");
-    if (Files.exists(file)) return file.toString();
+    var stored = new QuorumPeerConfig();
+    if (Files.exists(file)) stored.parse(file.toString());
+    boolean joins = Files.exists(file) && !stored.getServers().containsKey(id);
+    if (Files.exists(file) && !joins) return file.toString();
     var text = new StringBuilder("reconfigEnabled=true\nstandaloneEnabled=false\nskipACL=yes\n");
     for (var name : new TreeSet<>(settings.stringPropertyNames())) {
-      if (name.startsWith("clientPort")) continue;
+      if (name.startsWith("clientPort") || (joins && name.startsWith("server."))) continue;
       text.append(name + "=" + settings.get(name) + (name.startsWith("server.") ? ":participant;" + LOCAL + ":2181\n" : "\n"));
     }
-    Files.move(Files.writeString(Path.of(DATA, "zoo.new"), text, StandardOpenOption.CREATE, StandardOpenOption.SYNC), file);
+    if (joins) {
+      stored.getServers().forEach((member, server) -> text.append("server." + member + "=" + server + "\n"));
+      text.append("server." + id + "=" + settings.get("server." + id) + ":observer;" + LOCAL + ":2181\n");
+    }
+    Files.move(Files.writeString(Path.of(DATA, "zoo.new"), text, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC), file, StandardCopyOption.ATOMIC_MOVE);
     return file.toString();
   }
 
@@ -124,7 +134,7 @@ public class Server extends QuorumPeerMain {
       var id = Path.of(DATA, "myid");
       if (id.toFile().length() == 0) Files.writeString(id, args[0].substring(1), StandardOpenOption.CREATE, StandardOpenOption.SYNC);
       var config = new QuorumPeerConfig();
-      if (Boolean.getBoolean("reconfig")) config.parse(configFile(settings)); else config.parseProperties(settings);
+      if (Boolean.getBoolean("reconfig")) config.parse(configFile(settings, Long.parseLong(args[0].substring(1)))); else config.parseProperties(settings);
       var node = new Server();
       var http = HttpServer.create(new InetSocketAddress(8080), 256);
       http.setExecutor(Executors.newCachedThreadPool());
