@@ -60,7 +60,12 @@ public class Server extends QuorumPeerMain {
       case "POST /participant":
       case "POST /observer":
         String member = "server." + key.substring(2) + "=" + key.substring(1) + ":2888:3888:" + path.substring(1, slash) + ";" + LOCAL + ":2181";
-        zk.reconfigure(member, null, null, -1, stat);
+        try { zk.reconfigure(member, null, null, -1, stat); }
+        catch (KeeperException.NewConfigNoQuorum refused) {
+          // An observer does not count for the new quorum. ZooKeeper's manual says to remove it, and then to add it as a participant.
+          if (quorumPeer.getQuorumVerifier().getObservingMembers().containsKey(Long.valueOf(key.substring(2)))) zk.reconfigure(null, key.substring(2), null, -1, stat);
+          throw refused;
+        }
         return "null";
       default:
         throw new IllegalArgumentException(method + " " + path);
