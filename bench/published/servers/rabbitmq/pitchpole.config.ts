@@ -14,7 +14,8 @@ export default only(
   defineService({
     name: 'service',
     nodes: 3,
-    container: foundedByFirst(import.meta.url, 5672),
+    // A node exits if it reaches no majority during its start. RabbitMQ's unit for systemd restarts it too.
+    container: (node) => ({ ...foundedByFirst(import.meta.url, 5672)(node), restart: { on: 'failure' } }),
     async assemble({ n1 }) {
       const { connection, channel } = await open(String(n1));
       await channel.assertQueue('test', { arguments: { 'x-queue-type': 'quorum' } }).finally(() => connection.close());
