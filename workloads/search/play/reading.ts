@@ -47,7 +47,14 @@ async function readAfterBackoff(
 ): Promise<NodeId[]> {
   if (nodes.length === 0 || !runsWith('auditsAfterBackoff', search.soFar().header)) return [];
   const mayHaveBackedOff = await awaitEndOfBackoff(search, start);
-  return mayHaveBackedOff ? readAt(search, replicas, nodes) : [];
+  if (!mayHaveBackedOff) return [];
+  // An audit alone proves nothing if no key has changed since the last one.
+  const answers = await Promise.all(nodes.map((node) => servesReads(search, replicas, node, 0)));
+  return readAt(
+    search,
+    replicas,
+    nodes.filter((_, position) => answers[position]),
+  );
 }
 
 export async function servesReads(
