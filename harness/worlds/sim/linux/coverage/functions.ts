@@ -4,8 +4,7 @@ import type { ProgramFile } from '#harness/core/model/world';
 import type { Omissions } from '#harness/core/search/reached-code';
 import { Protection } from '../abi.ts';
 import { parseElf } from '../elf/elf.ts';
-import { type Read, type Section, sectionsOf, symbolsOf } from '../elf/sections.ts';
-import { readEntry } from '../image/layer.ts';
+import { type Read, readerOf, type Section, sectionsOf, symbolsOf } from '../elf/sections.ts';
 import { functionsOfGo } from './go.ts';
 
 export interface ProgramFunction {
@@ -47,10 +46,7 @@ export function functionsOf(program: ProgramFile): ProgramFunctions {
 function examine({ path, range }: ProgramFile): ProgramFunctions {
   if (virtualMachines.test(basename(path))) return unmeasured('is a virtual machine, whose code is not the service');
   if (range === undefined) return unmeasured('is no file of the image or of a mount');
-  const read: Read = (offset, size) => {
-    const bytes = readEntry({ mode: 0, data: range }, Math.max(0, offset), size);
-    return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-  };
+  const read = readerOf({ mode: 0, data: range });
   try {
     const sections = sectionsOf(read);
     const found = functionsOfGo(sections) ?? functionsOfSymbols(sections);

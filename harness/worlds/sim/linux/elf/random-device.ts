@@ -4,10 +4,9 @@
  */
 import { Protection } from '../abi.ts';
 import type { Inode } from '../files/inode.ts';
-import { readEntry } from '../image/layer.ts';
 import { drawFromKernel } from '../x86-64.ts';
 import { parseElf } from './elf.ts';
-import { type Read, sectionsOf, symbolsOf } from './sections.ts';
+import { type Read, readerOf, sectionsOf, symbolsOf } from './sections.ts';
 
 /** `std::random_device::_M_getval()` */
 const drawingFunction = '_ZNSt13random_device9_M_getvalEv';
@@ -23,11 +22,7 @@ export function offsetOfRandomDevice({ content, original }: Inode): number | und
   const { data } = original;
   if (content !== undefined || data === undefined || !('file' in data)) return undefined;
   const key = JSON.stringify(data);
-  if (!known.has(key))
-    known.set(
-      key,
-      find((offset, size) => Buffer.from(readEntry(original, Math.max(0, offset), size))),
-    );
+  if (!known.has(key)) known.set(key, find(readerOf(original)));
   return known.get(key);
 }
 

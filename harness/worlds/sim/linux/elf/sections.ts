@@ -1,7 +1,15 @@
 /** Reads the sections and the symbols of a program, as elf(5) describes them. */
 import { longAt } from '../abi.ts';
+import { type Entry, readEntry } from '../image/layer.ts';
 
 export type Read = (offset: number, size: number) => Buffer;
+
+export const readerOf =
+  (entry: Entry): Read =>
+  (offset, size) => {
+    const bytes = readEntry(entry, Math.max(0, offset), size);
+    return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  };
 
 export interface Section {
   readonly name: string;
