@@ -52,7 +52,7 @@ function whyNotAllowed(move: Move, abilities: Abilities): Reason | undefined {
     case 'damage':
       return unlessAmong(move.by, damages, 'promise to survive');
     case 'hook':
-      return unlessAmong(move.name, hooks, 'have a hook');
+      return unlessAmong(move.name, hooks, 'let a step call the hook');
     case 'fault': {
       const choices = faults.filter(({ kind }) => kind === move.kind).length;
       if (choices === 0) return unlessAmong(move.kind, [...new Set(faults.map(({ kind }) => kind))], 'have a fault');

@@ -38,6 +38,15 @@ it.each([least, most])('draws no step that would be refused in a steps file', (a
   );
 });
 
+it('does not claim that a hook is missing if only a step cannot call it', () => {
+  const written = { role: 'leader', move: { do: 'hook', name: 'trim' }, source: { file: 'f', line: 1 } } as const;
+  const rounds = drawTrial(most, createRandom(1), 1000).map((round) => ({
+    ...round,
+    steps: round.steps.map((step) => ({ ...step, ...written })),
+  }));
+  expect(() => refuseWrittenSteps(rounds, most)).toThrow('f:1: the service does not let a step call the hook `trim`.');
+});
+
 it('draws plain data, and mostly one round for a trial', () => {
   const trials = trialsOf(most);
   expect(JSON.parse(JSON.stringify(trials))).toStrictEqual(trials);
