@@ -6,6 +6,7 @@
 import { describe, expect, it } from 'vitest';
 import * as catalogue from '#controller/registry';
 import type { HistoryHeader } from '#harness/core/model/types';
+import type { Round } from '#harness/core/search/round';
 import { defined } from '#harness/core/util/defined';
 import { digestOf } from '#harness/histories/compact';
 import { parseHistory } from '#harness/histories/history-file';
@@ -19,12 +20,14 @@ export interface Placeholder {
   readonly owner: string;
   readonly hash: string;
   readonly header: HistoryHeader;
+  /** A service's history is never omitted, so a replay has the rounds that it stored. A bare seed may draw others. */
+  readonly rounds?: readonly Round[];
 }
 
 type Choice = (all: readonly Placeholder[]) => readonly Placeholder[];
 
 function read(record: string): Placeholder[] {
-  const stored = readRecord<{ owner: string; hash: string; header: string }[]>(`placeholders/${record}.json.gz`);
+  const stored = readRecord<(Omit<Placeholder, 'header'> & { header: string })[]>(`placeholders/${record}.json.gz`);
   return stored.map((one) => ({ ...one, header: parseHistory(`${one.header}\n`, record).history.header }));
 }
 
@@ -46,11 +49,13 @@ export function regeneratesContracts(choose: Choice): void {
   describe.each(['7f2163ce', 'bd3bd5ce', '5dab48c2', '902ee51c'])('the contracts of %s', (commit) => {
     for (const placeholder of choose(read(`${commit}-contracts`))) {
       it(titleOf(placeholder), async () => {
-        const { owner, header, hash } = placeholder;
+        const { owner, header, hash, rounds } = placeholder;
         const target = await serviceNamed(owner, header.variant);
         const registries = { ...combine([target]), targets: { [target.name]: target } };
         const world = defined({ createWorld: target.createWorld });
-        const { run } = await replay({ ...originOf(header, registries), ...world, registries, messages: false });
+        const origin = originOf(header, registries);
+        const overrides = { ...origin.overrides, ...defined({ rounds }) };
+        const { run } = await replay({ ...origin, overrides, ...world, registries, messages: false });
         expect(digestOf(run)).toBe(hash);
         expect(run.anomalies).toEqual([]);
       });
