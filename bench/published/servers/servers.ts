@@ -47,7 +47,7 @@ export const servers: Readonly<Record<string, Server>> = {
     fails: /lost-write|incompatible-order|G-nonadjacent/,
   },
   postgres: {},
-  rabbitmq: { ...conda('rabbitmq-server=4.2.5'), fails: /no-recovery/ },
+  rabbitmq: { ...conda('rabbitmq-server=4.2.5'), fails: /node-crashed|no-recovery/ },
   'redis-sentinel': {},
   tarantool: { ...debian('tarantool'), drivers: ['tarantool-driver@3'], fails: /not-converged|no-recovery/ },
   'valkey-cluster': conda('valkey-server=9.1.0'),
