@@ -191,8 +191,9 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
         if (error !== undefined) throw error;
         if (clock.isOver()) return;
         outside?.stubs.finish();
-        const records = [logs.flushNotes(nodes, http), calls?.finish(), spared.record(), selfChecks?.flush()];
-        await Promise.all([...records, ...(laterProbes ?? [])]);
+        // If the agent has failed, the history is kept, with a note of that.
+        const ofAgent = malfunctions.attempt(Promise.all([spared.record(), selfChecks?.flush()])).catch(() => {});
+        await Promise.all([logs.flushNotes(nodes, http), calls?.finish(), ofAgent, ...(laterProbes ?? [])]);
       },
       close,
     };
