@@ -28,9 +28,9 @@ function problemsOf(seed: number, loses: Promises['loses'], finalState: (amount:
       if (typeof loses !== 'number') run.hook('snapshot');
     }
     if (random.chance(0.05)) {
-      const nemesis = random.pick(['kill', 'power', 'torn-write']);
-      // A log that is not yet synced survives a kill.
-      if (nemesis !== 'kill' || loses !== 'nothing') state = saved;
+      const nemesis = random.pick(['kill', 'stop', 'power', 'torn-write']);
+      // A log that is not yet synced survives a kill or a stop.
+      if (!['kill', 'stop'].includes(nemesis) || loses !== 'nothing') state = saved;
       run.crash(nemesis);
       run.alone('read', null, paid(state));
     }

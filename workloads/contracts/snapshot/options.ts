@@ -29,7 +29,7 @@ const fields = {
   /** What the saved state survives on all nodes at once: `'nothing'`, a `'kill'`, or also a `'power-loss'`. The service then starts without help. */
   survives,
   ...diskPromises,
-  /** The acknowledged transfers that a crash may lose: `'nothing'` (there is a log too), those `'since-snapshot'`, or those of a time such as the last `'2s'`. Required, unless the state survives nothing. */
+  /** The acknowledged transfers that a crash or a stop may lose: `'nothing'` (there is a log too), those `'since-snapshot'`, or those of a time such as the last `'2s'`. Required, unless the state survives nothing. */
   loses: z
     .union([oneOf('nothing', 'since-snapshot'), duration])
     .describe("'nothing', 'since-snapshot', or a duration such as '2s'")

@@ -14,7 +14,9 @@ export const payees = accounts.slice(20);
 
 export const damage = ['bit-flip', 'cut-short'];
 const powerCuts = ['power', 'torn-write'];
-export const crashes = ['kill', ...powerCuts];
+/** No promise says that a service saves its state when it is stopped, so a stop may lose what a kill may. */
+const kills = ['kill', 'stop'];
+export const crashes = [...kills, ...powerCuts];
 
 export const balanceOf = ({ completion }: Operation, account: string): number =>
   Number((completion.output as JsonObject)[account] ?? 0);
@@ -65,7 +67,7 @@ export const hitsAll = ({ header }: History, { nodes }: Injected): boolean =>
 
 function isAsSevere({ nemesis }: Injected, others: readonly Injected[]): boolean {
   if (powerCuts.includes(nemesis)) return others.every((other) => crashes.includes(other.nemesis));
-  return nemesis === 'kill' && others.every((other) => other.nemesis === 'kill');
+  return kills.includes(nemesis) && others.every((other) => kills.includes(other.nemesis));
 }
 
 /** The transfers of one account. */
