@@ -32,6 +32,7 @@ const define = (name, more, headers = () => ({})) => defineService({
 const programs = { api: { entry: 'server.js', ports: [80] } };
 export default {
   builtIn: false,
+  offline: true,
   targets: [
     define('keys', { programs }),
     define('counting', { programs }, () => ({ 'x-sent': String(++sent).padStart(6, '0') })),
@@ -41,7 +42,7 @@ export default {
 };`;
 writeFileSync(join(folder, 'server.js'), server);
 writeFileSync(join(folder, 'pitchpole.config.mjs'), config);
-writeFileSync(join(folder, 'compose.yaml'), 'services: { proxy: { image: nginx, ports: [80], mem_limit: 1g } }');
+writeFileSync(join(folder, 'compose.yaml'), 'services: { proxy: { image: nginx, ports: [80], cpus: 1 } }');
 
 const quick = ['--seeds', '1', '--workers', '0', '--reporter', 'line'];
 
@@ -76,7 +77,7 @@ it('a service that cannot be simulated is refused if it is alone, and otherwise 
   const named = await run(['run', 'proxied', '-w', 'sim'], folder);
   expect([named.code, named.err]).toEqual([
     64,
-    expect.stringContaining('in `proxy`, `mem_limit` would have no effect'),
+    expect.stringContaining('in `proxy`, `cpus` would have no effect'),
   ]);
   const all = await run(['run', '-w', 'sim', '--grep', 'keys|proxied', ...quick], folder);
   expect([all.code, all.out]).toEqual([2, expect.stringContaining('proxied was not tested.')]);
