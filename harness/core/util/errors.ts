@@ -83,6 +83,14 @@ export const errorMessage = (error: unknown): string => (error instanceof Error 
 export const messageWithHint = (error: unknown): string =>
   error instanceof HarnessError ? `${error.message} ${error.hint}` : errorMessage(error);
 
+/** Like `messageWithHint`, but an unforeseen error says where it was thrown, which may be in a driver, a config or pitchpole. */
+export function messageWithPlace(error: unknown): string {
+  if (error instanceof HarnessError || !(error instanceof Error)) return messageWithHint(error);
+  const frames = (error.stack ?? '').split('\n').filter((line) => /^\s+at .*:\d+:\d+\)?$/.test(line));
+  const place = frames.find((frame) => !/[( ]node:/.test(frame));
+  return place === undefined ? error.message : `${error.message.replace(/\.$/, '')}, ${place.trim()}.`;
+}
+
 /**
  * Checks a condition that only a bug in pitchpole can violate.
  *

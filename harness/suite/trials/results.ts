@@ -85,7 +85,7 @@ export function concludeSearch(
     // `replay --seed` would not play a trial.
     const hint =
       error.run && !search.storedNemeses
-        ? ` A search with --seed ${seedText(error.run.seed)} begins with this trial.`
+        ? ` A search with --seed ${seedText(error.run.seed)} begins with this trial, unless earlier trials have shaped it.`
         : '';
     problems.push({ outcome: outcomeOfError(error), because: `${error.message}${hint}` });
   }

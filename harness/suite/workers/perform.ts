@@ -9,7 +9,14 @@ import { hasUnansweredAudit } from '../../core/search/coverage.ts';
 import { relevantNames } from '../../core/test/known.ts';
 import { expects, mustPass } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
-import { assert, HarnessError, messageWithHint, Refusal, SimulationGap } from '../../core/util/errors.ts';
+import {
+  assert,
+  HarnessError,
+  messageWithHint,
+  messageWithPlace,
+  Refusal,
+  SimulationGap,
+} from '../../core/util/errors.ts';
 import { seedText } from '../../core/util/random.ts';
 import { firstDifference, firstDifferenceOfService } from '../../run/first-difference.ts';
 import { findTest, type NamedTest, type Registry } from '../../run/registry.ts';
@@ -301,7 +308,7 @@ async function runTest(
     signal?.throwIfAborted();
     return schedule === undefined ? run : { ...run, schedule };
   } catch (error) {
-    const crash = crashOf(plan, messageWithHint(error));
+    const crash = crashOf(plan, isSystem(named.target) ? messageWithPlace(error) : messageWithHint(error));
     if (error instanceof SimulationGap) return { ...crash, isUnsimulated: true };
     const isMissing = error instanceof HarnessError && error.code === 'missing' && isSystem(named.target);
     if (!isMissing && !(error instanceof Refusal) && !isUsageError(error, overrides)) return crash;
