@@ -1,5 +1,6 @@
 /** The part of kafkajs that the config uses. */
 import { driver } from '../kit.ts';
+import { socketOfWholeReplies } from './whole-replies.ts';
 
 interface Connection {
   connect(): Promise<void>;
@@ -47,7 +48,7 @@ const kafkajs = driver<{ Kafka: new (settings: object) => Kafka; Partitioners: {
 );
 
 export const kafkaAt = (address: string): Kafka =>
-  new kafkajs.Kafka({ brokers: [address], logLevel: 0, retry: { retries: 0 } });
+  new kafkajs.Kafka({ brokers: [address], logLevel: 0, retry: { retries: 0 }, socketFactory: socketOfWholeReplies });
 
 export const producerOf = (kafka: Kafka): Producer =>
   kafka.producer({ createPartitioner: kafkajs.Partitioners.DefaultPartitioner });
