@@ -24,7 +24,8 @@ export default only(
   defineService({
     name: 'service',
     nodes: 3,
-    container: started(import.meta.url, 9092),
+    // A broker exits if it cannot register within a minute of its start.
+    container: (node) => ({ ...started(import.meta.url, 9092)(node), restart: { on: 'failure' } }),
     async assemble({ n1 }) {
       const topics = [{ topic, numPartitions: 1, replicationFactor: 3, configEntries }];
       await asAdmin(String(n1), (admin) => admin.createTopics({ topics }));
