@@ -45,7 +45,8 @@ function openRows() {
       .map((line) => JSON.parse(line)),
   );
   function store(key, value) {
-    appendFileSync(file, `${JSON.stringify([key, value])}\n`);
+    const kept = bug === 'cuts-long-texts' && typeof value === 'string' ? value.slice(0, 16_384) : value;
+    appendFileSync(file, `${JSON.stringify([key, kept])}\n`);
     rows.set(key, value);
   }
   return { rows, store };

@@ -83,6 +83,8 @@ const firstRevisionWith = {
   awaitedLeaders: 5,
   /** A node that has not answered an audit gets another when TCP's backoff is over. */
   auditsAfterBackoff: 5,
+  /** The search of a key-value store writes long texts too, and may rebuild or compact a table in a trial's first round. */
+  variedKeyValues: 5,
 };
 
 export const runsWith = (

@@ -1,6 +1,7 @@
 /** The generated history of a table with an index. */
 
 import { milliseconds } from '#harness/core/model/define';
+import { runsWith } from '#harness/core/model/revision';
 import { turnsOn } from '../../search/draws.ts';
 import { onEach, survivedCrashes } from '../../search/faults.ts';
 import { hooksByName, randomHook } from '../parts/hooks.ts';
@@ -9,7 +10,9 @@ import { tryWatch } from '../parts/watches/try-out.ts';
 import { rebuildHookOf } from './rebuild-hook.ts';
 import { rows, scenario } from './scenarios/table.ts';
 
-const shares = { searches: 0.15, reads: 0.1, bulks: 0.03, hotRows: 0.7, roundsWithRebuilds: 0.4 };
+const shares = { searches: 0.15, reads: 0.1, bulks: 0.03, hotRows: 0.7, roundsWithRebuilds: 0.4, longTexts: 0.03 };
+/** A text is as long as its number says. */
+const longText = { from: 1000, to: 40_000 };
 const hotRows = rows.slice(0, 4);
 
 export const generated = scenario({
@@ -29,8 +32,12 @@ export const generated = scenario({
       if (hasHotRows && random.chance(shares.hotRows)) return random.pick(hotRows);
       return countsUp ? (rows[position++ % rows.length] as string) : random.pick(rows);
     }
-    // A rebuild repairs the index, so the opening burst and most rounds have none.
-    let mayRebuild = false;
+    const { header } = table.soFar();
+    const isVaried = runsWith('variedKeyValues', header);
+    // An index needs equal numbers, and a watch distinct ones.
+    const hasLongTexts = isVaried && !['find', 'range', 'watch'].some(table.has) && turnsOn(random);
+    // A rebuild repairs the index, so the opening burst and most rounds have none. Most trials have only one round.
+    let mayRebuild = isVaried && header.changed?.isTrial === true && random.chance(shares.roundsWithRebuilds);
     const targets = ['all', ...(service.nodes.length > 1 ? service.nodes : [])];
     if (table.has('watch')) await tryWatch(table, () => table.succeed(table.newWrite(nextKey())));
     return generate(table, {
@@ -39,6 +46,8 @@ export const generated = scenario({
         if (table.has('find') && random.chance(shares.searches)) return ask(random.pick(table.searches));
         if (random.chance(shares.reads)) return ask({ action: 'read', key: random.pick(rows), input: null });
         if (bulks.length > 0 && random.chance(shares.bulks)) return ask(table.newBulk(random.pick(bulks)));
+        if (hasLongTexts && random.chance(shares.longTexts))
+          return ask({ action: 'write', key: nextKey(), input: random.int(longText.from, longText.to) });
         return table.change(nextKey(), deleteShare);
       },
       rate: 100,

@@ -58,7 +58,9 @@ export function drawTrial(abilities: Abilities, random: Random, burstMs: number)
   const kinds = weighted(possibleKinds(abilities), (kind) =>
     kind === singleFaults && abilities.needsSingleFaults ? weightOfNeededSingleFaults : kind.trials.weight,
   );
-  if (kinds.length === 0) return [drawBurst(abilities, random, burstMs)];
+  // A service that survives nothing may have no other round that calls its hooks.
+  const needsBursts = abilities.hasBackgroundHooks && kinds.every(({ hookShare }) => hookShare === 0);
+  if (kinds.length === 0 || (needsBursts && random.chance(0.5))) return [drawBurst(abilities, random, burstMs)];
   if (random.chance(longTrials.share)) {
     const rounds = Array.from({ length: random.int(...longTrials.rounds) }, () => drawRound(random.pick(kinds)));
     return [drawBurst(abilities, random, burstMs), ...rounds];

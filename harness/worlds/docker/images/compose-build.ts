@@ -87,7 +87,7 @@ async function runCompose(setting: SystemContainer, compose: ComposeBuild, { eng
     throw new HarnessError({
       code: 'missing',
       message: `The image \`${image}\` of \`${service}\` cannot be built, because Docker Compose is not installed.`,
-      hint: `Install Docker Compose 2.20 or later, or run \`docker build -t ${image} .\` in the folder of its Dockerfile.`,
+      hint: `Install Docker Compose 2.20 or later, or run \`docker build -t ${image} .\` in the folder of its Dockerfile, and leave out any --build.`,
     });
   }
   progress?.(`building ${image} with Docker Compose`);

@@ -1,0 +1,37 @@
+/** What the search does to a key-value store. */
+import { expect, it } from 'vitest';
+import { keyValue } from '../../api/index.ts';
+import { defineService } from '../../api/wrappers.ts';
+import { searchCoverageOf } from '../../harness/core/search/coverage.ts';
+import type { FullRunResult } from '../../harness/run/run.ts';
+import { runsOf } from './simulated.ts';
+
+async function trialsOf(BUG: string, survives: 'kill' | 'nothing', seeds = 10): Promise<FullRunResult[]> {
+  const environment = { KIND: 'table', BUG };
+  const store = defineService({
+    name: 'store',
+    programs: { api: { entry: new URL('./stores.mjs', import.meta.url), ports: [8080], environment } },
+    implements: keyValue({
+      survives,
+      client: {
+        write: ({ key, text, post }) => post('/write', { key, input: text }),
+        read: ({ key, post }) => post('/read', { key }),
+      },
+      hooks: { compact: ({ post }) => post('/rebuild', {}) },
+    }),
+  });
+  const trials = [];
+  for (let seed = 1; seed <= seeds; seed++) trials.push(...(await runsOf(store, 'generated', seed, { isTrial: true })));
+  return trials.map(({ run }) => run as FullRunResult);
+}
+
+it('finds a store that cuts long values short on its disk, and passes a sound one', async () => {
+  const anomaliesWith = async (bug: string) => (await trialsOf(bug, 'kill')).flatMap(({ anomalies }) => anomalies);
+  expect(await anomaliesWith('cuts-long-texts')).not.toEqual([]);
+  expect(await anomaliesWith('none')).toEqual([]);
+});
+
+it('compacts a store that survives nothing', async () => {
+  const hooks = (await trialsOf('none', 'nothing', 30)).map(({ history }) => searchCoverageOf(history)?.counts.hooks);
+  expect(hooks.flatMap((counts) => Object.keys(counts ?? {}))).toContain('`compact`');
+});
