@@ -28,6 +28,9 @@ import { storedText, textOf, textsOf } from './texts.ts';
  * agree with what `read` returns. A row that is being written may be missing, or be found twice. Unique indexes, the order of results
  * and damaged files are not tested. Make pages small for the test, and see that a query planner uses the index for so few rows.
  *
+ * Only acknowledged writes must stay, so a crash may undo a write that a read has already returned. `consensus` checks linearizability.
+ * With `survives: 'nothing'`, no node is stopped either.
+ *
  * @example
  * index({
  *   lag: 'none',
