@@ -75,10 +75,7 @@ it("the config's code has pitchpole's variables and console", async () => {
 
 it('a service that cannot be simulated is refused if it is alone, and otherwise reported as not tested', async () => {
   const named = await run(['run', 'proxied', '-w', 'sim'], folder);
-  expect([named.code, named.err]).toEqual([
-    64,
-    expect.stringContaining('in `proxy`, `cpus` would have no effect'),
-  ]);
+  expect([named.code, named.err]).toEqual([64, expect.stringContaining('in `proxy`, `cpus` would have no effect')]);
   const all = await run(['run', '-w', 'sim', '--grep', 'keys|proxied', ...quick], folder);
   expect([all.code, all.out]).toEqual([2, expect.stringContaining('proxied was not tested.')]);
   const unasked = await run(['run', 'proxied'], folder);
