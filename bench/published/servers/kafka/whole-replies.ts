@@ -1,6 +1,6 @@
 /**
- * A socket for kafkajs that passes on only whole replies. kafkajs 2.2.4 keeps one buffer for all sockets of a connection, so after
- * half a reply and a reconnection it throws in an event handler: https://github.com/tulios/kafkajs/issues/715 has that error.
+ * A socket for kafkajs that passes on only whole replies. kafkajs 2.2.4 keeps one buffer for all sockets of a connection. Without
+ * this, it threw ERR_BUFFER_OUT_OF_BOUNDS in `processData` under faults, probably after half a reply and a reconnection.
  */
 import { connect, type Socket } from 'node:net';
 
