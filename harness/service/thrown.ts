@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
 import { truncate } from '../core/measure/format.ts';
 import { errorMessage } from '../core/util/errors.ts';
+import { framesOf, sourceOf } from '../core/util/stack.ts';
 
 /** The library's code: `harness/` in the sources, and all of `dist/` in the package. */
 const ownFolder = fileURLToPath(new URL(import.meta.url.endsWith('.ts') ? '..' : '../..', import.meta.url));
@@ -13,11 +14,9 @@ const isLibrary = (place: string): boolean => /[\\/]node_modules[\\/]/.test(plac
 
 /** The `file:line` of each stack frame outside Node.js and pitchpole, innermost first. */
 function placesOf(error: unknown): readonly string[] {
-  const frames = String(Object(error).stack).matchAll(
-    /^\s+at (?:.*? \(|async )?((?:file:|\/|\w:\\).*):(\d+):\d+\)?$/gm,
-  );
-  return [...frames]
-    .map(([, file = '', line]) => `${file.startsWith('file:') ? fileURLToPath(file) : file}:${line}`)
+  return framesOf(error)
+    .flatMap((frame) => sourceOf(frame) ?? [])
+    .map(({ file, line }) => `${file.startsWith('file:') ? fileURLToPath(file) : file}:${line}`)
     .filter((place) => !isOwn(place));
 }
 

@@ -2,6 +2,8 @@
  * Errors that a user can fix, and their exit codes. Bugs in pitchpole use `assert`, and failed operations are completions.
  */
 
+import { framesOf, sourceOf } from './stack.ts';
+
 /** The kind of a `HarnessError`. It determines the exit code. */
 export type ErrorCode =
   /** A flag or the config file is invalid. */
@@ -86,8 +88,7 @@ export const messageWithHint = (error: unknown): string =>
 /** Like `messageWithHint`, but an unforeseen error says where it was thrown, which may be in a driver, a config or pitchpole. */
 export function messageWithPlace(error: unknown): string {
   if (error instanceof HarnessError || !(error instanceof Error)) return messageWithHint(error);
-  const frames = (error.stack ?? '').split('\n').filter((line) => /^\s+at .*:\d+:\d+\)?$/.test(line));
-  const place = frames.find((frame) => !/[( ]node:/.test(frame));
+  const place = framesOf(error).find((frame) => sourceOf(frame) !== undefined);
   return place === undefined ? error.message : `${error.message.replace(/\.$/, '')}, ${place.trim()}.`;
 }
 

@@ -6,18 +6,18 @@
 import type { Connection } from '../../core/model/target.ts';
 import type { Invocation } from '../../core/model/types.ts';
 import { errorMessage, HarnessError } from '../../core/util/errors.ts';
+import { framesOf } from '../../core/util/stack.ts';
 
 /** The number of stack frames to show. The client's own come first. */
-const frames = 6;
+const shownFrames = 6;
 
 export function clientError(error: unknown, { action, key }: Invocation): HarnessError {
   if (error instanceof HarnessError) return error;
-  const stack = error instanceof Error ? (error.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line)) : [];
   const name = error instanceof Error ? `${error.name}: ` : '';
   return new HarnessError({
     code: 'broken',
     message: `The client threw during \`${action}${key === undefined ? '' : ` ${key}`}\`: ${name}${errorMessage(error)}.`,
-    hint: `Fix the client. If an outcome is unknown, complete the operation as \`info\`.\n${stack.slice(0, frames).join('\n')}`.trimEnd(),
+    hint: `Fix the client. If an outcome is unknown, complete the operation as \`info\`.\n${framesOf(error).slice(0, shownFrames).join('\n')}`.trimEnd(),
     cause: error,
   });
 }

@@ -1,0 +1,13 @@
+/** Reads the stack trace of a thrown value. */
+
+/** The lines of its frames, innermost first, such as `    at parse (/app/parse.js:3:9)`. */
+export const framesOf = (error: unknown): string[] =>
+  String(Object(error).stack)
+    .split('\n')
+    .filter((line) => /^\s+at /.test(line));
+
+/** The path or URL of a frame's source file, and its line. Undefined for a frame of Node.js itself. */
+export function sourceOf(frame: string): { readonly file: string; readonly line: number } | undefined {
+  const [, file, line] = /^\s+at (?:.*? \(|async )?((?:file:|\/|\w:\\).*):(\d+):\d+\)?$/.exec(frame) ?? [];
+  return file === undefined ? undefined : { file, line: Number(line) };
+}
