@@ -134,6 +134,18 @@ describe('the terminal', () => {
     expect(written.progressScreen).toContain('10 s elapsed · 0/2 patterns · 1,500/3,000 runs (100/s), 15 s left');
   });
 
+  it('counts the remaining time down during a long run, and then leaves it out', () => {
+    const { written, options, pass } = screens();
+    const reporter = createTerminalReporter(options);
+    reporter.start(suiteStart);
+    for (const wait of [280_000, 15_000, 15_000]) {
+      pass(wait);
+      reporter.progress({ pattern: 'a/b', done: 0, planned: 1, all: { done: 14, planned: 15, before: 0 } });
+    }
+    const lines = written.progressScreen.trimEnd().split('\n');
+    expect(lines.map((line) => /, (.*) left/.exec(line)?.[1])).toEqual(['20 s', '5 s', undefined]);
+  });
+
   it('lists skipped checks only with --verbose', () => {
     const finding = fixtureFinding();
     const verdicts = [abstained('served', 'skipped: too short')];

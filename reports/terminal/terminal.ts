@@ -61,6 +61,7 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
   let drawn = 0;
   let startedAt = 0;
   let lastDrawnAt = 0;
+  let lastEnd = { done: 0, at: 0 };
   let pace = '';
   let resume: string | undefined;
   /** The patterns of each target that has no line yet. Undefined if every pattern gets a line. */
@@ -113,13 +114,15 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
         if (progress.replay !== undefined) progressScreen.write(`     replay  ${visible(progress.replay)}\n`);
       }
       const now = progressScreen.now();
+      if (progress.all !== undefined && progress.all.done !== lastEnd.done)
+        lastEnd = { done: progress.all.done, at: now };
       if (!progress.isStep && now - lastDrawnAt < (progressScreen.live ? redrawMs : heartbeatMs)) return;
       lastDrawnAt = now;
       if (progress.isStep !== undefined && !progressScreen.live) {
         progressScreen.write(` … ${progress.pattern}: ${visible(progress.doing ?? '')}\n`);
         return;
       }
-      pace = paceText(progress, now - startedAt);
+      pace = paceText(progress, now - startedAt, now - lastEnd.at);
       if (progressScreen.live) {
         erase();
         draw();
@@ -233,13 +236,19 @@ function liveLine(
 /** Runs differ in length, so a few say little about the rest. */
 const leastRunsForEstimate = 10;
 
-/** The suite's progress, rate and estimated remaining time. */
-export function paceText({ all }: Pick<SuiteProgress, 'all'>, elapsed: number): string {
+/**
+ * The suite's progress, rate and estimated remaining time.
+ *
+ * @param sinceLastRun the time since a run last ended. The estimate counts down meanwhile, and is left out once it has passed.
+ */
+export function paceText({ all }: Pick<SuiteProgress, 'all'>, elapsed: number, sinceLastRun = 0): string {
   if (all === undefined || elapsed <= 0 || all.done <= all.before) return '';
   const rate = (all.done - all.before) / elapsed;
+  const timePerRun = (elapsed - sinceLastRun) / (all.done - all.before);
+  const remaining = (all.planned - all.done) * timePerRun - sinceLastRun;
   // The search for a failure can exceed the planned runs. The remaining time is then unknown.
-  const isForeseeable = all.planned > all.done && all.done - all.before >= leastRunsForEstimate;
-  const left = isForeseeable ? `, ${durationText(((all.planned - all.done) / rate) * 1e6)} left` : '';
+  const isForeseeable = remaining > 0 && all.done - all.before >= leastRunsForEstimate;
+  const left = isForeseeable ? `, ${durationText(remaining * 1e6)} left` : '';
   const [count, unit] = rate < 0.001 ? [60_000 * rate, 'min'] : [1000 * rate, 's'];
   const speed = count < 10 ? count.toFixed(1) : formatCount(Math.round(count));
   return ` · ${formatCount(all.done)}/${formatCount(all.planned)} runs (${speed}/${unit})${left}`;
