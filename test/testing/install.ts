@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { sameSeed } from './program.ts';
 
 const environment = Object.fromEntries(
-  Object.entries(process.env).filter(([name]) => !/^(npm_|PITCHPOLE_)/.test(name)),
+  Object.entries(process.env).filter(([name]) => !/^(npm_|PITCHPOLE_(?!OFFLINE$))/.test(name)),
 );
 
 export const inside = (cwd: string, command: string, ...words: string[]): string =>

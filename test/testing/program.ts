@@ -22,7 +22,7 @@ export interface Started {
   waitForOutput(text: string): Promise<void>;
 }
 
-/** Starts `pitchpole …words` in `folder`, without inheriting PITCHPOLE_, CI and colour variables. */
+/** Starts `pitchpole …words` in `folder`, without inheriting CI, colour and PITCHPOLE_ variables, except `PITCHPOLE_OFFLINE`. */
 export function start(
   words: readonly string[],
   folder: string,
@@ -31,7 +31,7 @@ export function start(
 ): Started {
   if (!existsSync(program)) throw new Error('dist is missing. Run `npm run build` first.');
   const inherited = Object.entries(process.env).filter(
-    ([name]) => !/^(PITCHPOLE_|GITHUB_|NO_COLOR|FORCE_COLOR|CI$)/.test(name),
+    ([name]) => !/^(PITCHPOLE_(?!OFFLINE$)|GITHUB_|NO_COLOR|FORCE_COLOR|CI$)/.test(name),
   );
   const child = spawn(process.execPath, [program, ...words], {
     cwd: folder,
