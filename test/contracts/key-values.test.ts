@@ -27,7 +27,7 @@ async function trialsOf(BUG: string, survives: 'kill' | 'nothing', seeds = 10): 
 
 it('finds a store that cuts long values short on its disk, and passes a sound one', async () => {
   const anomaliesWith = async (bug: string) => (await trialsOf(bug, 'kill')).flatMap(({ anomalies }) => anomalies);
-  expect(await anomaliesWith('cuts-long-texts')).not.toEqual([]);
+  expect(await anomaliesWith('cuts-long-texts')).toContain('unexpected-value');
   expect(await anomaliesWith('none')).toEqual([]);
 });
 
