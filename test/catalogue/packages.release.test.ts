@@ -1,4 +1,4 @@
-/** Each published bug is found in its buggy version and not in its fixed one. The packages come from the npm registry. */
+/** Each published bug is found in its buggy version and not in its fixed one. The packages come from the npm registry, or offline from the cache. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
