@@ -14,7 +14,8 @@ import { onPath } from '#harness/worlds/sim/native/on-path';
 import { run } from '#test/testing/program';
 import { createProject } from './project.ts';
 
-const toolchains = { go: 'go', rust: 'cargo', java: 'mvn', python: 'python3' };
+/** Cargo links with the C compiler. */
+const toolchains = { go: ['go'], rust: ['cargo', 'cc'], java: ['mvn'], python: ['python3'] };
 
 const answers = {
   'PUT a 5': 'OK',
@@ -42,8 +43,8 @@ test.for(languages)(
   { timeout: 300_000 },
   async ({ name, command }, { skip }) => {
     const toolchain = toolchains[name as keyof typeof toolchains];
-    if (process.platform !== 'linux' || onPath(toolchain).length === 0) {
-      console.log(`skipped: the client in ${name} (needs Linux and ${toolchain})`);
+    if (process.platform !== 'linux' || toolchain.some((tool) => onPath(tool).length === 0)) {
+      console.log(`skipped: the client in ${name} (needs Linux and ${toolchain.join(' and ')})`);
       skip();
     }
     const folder = await createProject(name);
