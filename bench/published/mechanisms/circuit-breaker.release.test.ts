@@ -1,8 +1,6 @@
-import { provideOfficialImages } from '#test/examples/images';
 import { outside, sh } from './outside.ts';
 
-async function install(folder: string): Promise<void> {
-  await provideOfficialImages('payouts');
+function install(folder: string): void {
   sh(folder, 'python3 -m pip install --no-deps --target app pybreaker==1.4.1');
 }
 

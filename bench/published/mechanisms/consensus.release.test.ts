@@ -1,14 +1,12 @@
 import { join } from 'node:path';
 import { replaceIn } from '#test/docs/guides/project';
-import { provideOfficialImages } from '#test/examples/images';
 import { buildGo, copyShared, outside, sh } from './outside.ts';
 
 const planted = (BUG: string, fails: string, HOOKS = '') => ({ variables: { BUG, HOOKS }, fails: `kv/${fails}` });
 
 outside(
   'raftkv',
-  async (folder) => {
-    await provideOfficialImages('shop');
+  (folder) => {
     copyShared(folder, 'kit/raft/server.go');
     // These tests use the library's default timeouts.
     replaceIn(join(folder, 'server.go'), /config\.HeartbeatTimeout.*/, '');
@@ -35,8 +33,7 @@ outside(
 
 outside(
   'examples/etcd',
-  async (folder) => {
-    await provideOfficialImages('shop');
+  (folder) => {
     sh(folder, 'sh build.sh 3.5.36');
   },
   { unchanged: {} },
@@ -44,8 +41,7 @@ outside(
 
 outside(
   'pysyncobj',
-  async (folder) => {
-    await provideOfficialImages('payouts');
+  (folder) => {
     copyShared(folder, 'kit/pysyncobj/kv.py');
     sh(folder, 'for v in 0.3.14 0.3.17; do python3 -m pip install --target $v pysyncobj==$v; cp kv.py $v; done');
   },

@@ -1,10 +1,8 @@
-import { provideOfficialImages } from '#test/examples/images';
 import { outside, sh } from './outside.ts';
 
 outside(
   'bullmq',
-  async (folder) => {
-    await provideOfficialImages('shop');
+  (folder) => {
     sh(folder, 'npm install --prefix app --ignore-scripts --no-audit bullmq@6.7.0 ioredis@6.0.0');
   },
   {

@@ -1,4 +1,3 @@
-import { provideOfficialImages } from '#test/examples/images';
 import { outside, sh } from './outside.ts';
 
 const install =
@@ -6,9 +5,7 @@ const install =
 
 outside(
   'python-redis-lock',
-  async (folder) => {
-    await provideOfficialImages('shop');
-    await provideOfficialImages('payouts');
+  (folder) => {
     sh(folder, install);
   },
   {

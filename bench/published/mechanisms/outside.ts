@@ -6,6 +6,7 @@ import { basename, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { SuiteResult } from '#api/index';
 import { linkPackage, type Prepare, replaceIn, useProject } from '#test/docs/guides/project';
+import { provideImages } from '#test/examples/images';
 import { program, root } from '#test/testing/program';
 
 export interface Case {
@@ -24,6 +25,7 @@ export interface Case {
 export function outside(name: string, prepare: Prepare, cases: Readonly<Record<string, Case>>): void {
   describe(name, () => {
     const project = useProject(async (folder) => {
+      await provideImages(['node:lts-slim', 'python:3.11-slim', 'redis:7']);
       linkPackage(folder);
       cpSync(join(root, name.startsWith('examples/') ? '' : 'bench/published/mechanisms', name), folder, {
         recursive: true,

@@ -1,10 +1,8 @@
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { provideImages } from '#test/examples/images';
 import { root } from '#test/testing/program';
 
-/** Provides the server's image, and the driver in the version that this package pins. */
-export async function withRedis(folder: string): Promise<void> {
-  await provideImages(['redis:7']);
+/** Provides the driver in the version that this package pins. */
+export function withRedis(folder: string): void {
   symlinkSync(join(root, 'node_modules/ioredis'), join(folder, 'node_modules/ioredis'));
 }

@@ -3,9 +3,9 @@ import { replaceIn } from '#test/docs/guides/project';
 import { outside } from './outside.ts';
 import { withRedis } from './redis.ts';
 
-function withoutWait(folder: string): Promise<void> {
+function withoutWait(folder: string): void {
   replaceIn(join(folder, 'pitchpole.config.ts'), /.*redis\.wait.*/, '');
-  return withRedis(folder);
+  withRedis(folder);
 }
 
 outside('examples/replicas', withRedis, { 'passes with true promises': {} });

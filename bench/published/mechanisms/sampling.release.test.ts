@@ -1,10 +1,8 @@
-import { provideOfficialImages } from '#test/examples/images';
 import { outside, sh } from './outside.ts';
 
 outside(
   'opentelemetry',
-  async (folder) => {
-    await provideOfficialImages('payouts');
+  (folder) => {
     sh(folder, 'python3 -m pip install --target app opentelemetry-sdk==1.46.2');
   },
   {

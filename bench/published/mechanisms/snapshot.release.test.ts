@@ -1,7 +1,6 @@
-import { provideOfficialImages } from '#test/examples/images';
 import { outside } from './outside.ts';
 
-outside('redis-rdb', () => provideOfficialImages('shop'), {
+outside('redis-rdb', () => {}, {
   'passes with true promises': {},
   'loses transfers that no snapshot has': { variables: { LOSES: 'nothing' }, fails: 'bank/corruption' },
 });

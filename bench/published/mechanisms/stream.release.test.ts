@@ -1,11 +1,8 @@
-import { provideOfficialImages } from '#test/examples/images';
 import { outside, sh } from './outside.ts';
 
 outside(
   'bytewax',
-  async (folder) => {
-    await provideOfficialImages('shop');
-    await provideOfficialImages('payouts');
+  (folder) => {
     sh(
       folder,
       'python3 -m pip install --python-version 3.11 --only-binary :all: --target app bytewax==0.21.1 redis==5.2.1 async-timeout==5.0.1',
