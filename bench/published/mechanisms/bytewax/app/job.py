@@ -1,5 +1,6 @@
 """Sums a Redis list into windows with bytewax. The argument plants a mistake of ours."""
 import json
+import os
 import signal
 import sys
 from datetime import datetime, timedelta, timezone
@@ -60,5 +61,6 @@ state = Path("/tmp/state")
 if not state.exists():
     state.mkdir()
     init_db_dir(state, 1)
-signal.signal(signal.SIGTERM, lambda *_: sys.exit())
+# `sys.exit` would raise inside a step of the dataflow, which ends the process with a panic.
+signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
 cli_main(flow, epoch_interval=timedelta(seconds=1), recovery_config=RecoveryConfig(state))
