@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { lacksServers } from '../../../harness/worlds/sim/lockstep/testing/available.ts';
+import { lacksServers } from '#harness/worlds/sim/lockstep/testing/available';
 import { tryPoints } from '../serial/try-points.ts';
 import { cartsOf, flowDesignOf } from './flows.ts';
 
