@@ -11,7 +11,9 @@ const saved = existsSync(file) ? readFileSync(file, 'utf8') : undefined;
 const every = (ms, work) => setInterval(() => work().catch(() => {}), ms);
 
 function bank() {
-  const balances = JSON.parse(saved ?? '{}');
+  const opening = Number(process.env.OPENING_BALANCE ?? 0);
+  const opened = Array.from({ length: opening > 0 ? 40 : 0 }, (_, number) => [`a${number}`, opening]);
+  const balances = saved === undefined ? Object.fromEntries(opened) : JSON.parse(saved);
   async function save() {
     const copy = { ...balances };
     if (bug === 'copies-slowly') for (const account in balances) copy[account] = await sleep(1, balances[account]);
@@ -31,6 +33,7 @@ function bank() {
   }
   every(bug === 'late' ? 10_000 : 800, snapshot);
   function transfer({ input: { from, to, amount } }) {
+    if (opening > 0 && balances[from] < amount) throw new Error('insufficient funds');
     balances[from] = (balances[from] ?? 0) - amount;
     balances[to] = (balances[to] ?? 0) + amount;
   }

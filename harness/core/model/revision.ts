@@ -85,6 +85,8 @@ const firstRevisionWith = {
   auditsAfterBackoff: 5,
   /** The search of a key-value store writes long texts too, and may rebuild or compact a table in a trial's first round. */
   variedKeyValues: 5,
+  /** The search of a bank with opening balances overdraws no account. */
+  limitedFunds: 5,
 };
 
 export const runsWith = (

@@ -7,7 +7,9 @@ import { onEach, survivedCrashes } from '../../search/faults.ts';
 import { hooksByName, randomHook } from '../parts/hooks.ts';
 import { killingEachTier } from '../parts/pipeline.ts';
 import { generate } from '../parts/search.ts';
-import { payees, payers } from './rules/comparisons.ts';
+import { fundsOf } from './funds.ts';
+import type { Transfer } from './options.ts';
+import { payees } from './rules/comparisons.ts';
 import { randomTransfer, read, scenario } from './scenarios/bank.ts';
 import { restoreAfterTransfers } from './scenarios/scripts.ts';
 
@@ -25,13 +27,20 @@ export const generated = scenario({
     const { random, promises, clientNodes } = bank;
     // The opening burst is the only long time without a restart, so it always has them.
     let hasHotAccounts = true;
+    const funds = fundsOf(bank.soFar());
     function next(): Invocation {
-      if (random.chance(readShare)) return read;
-      if (!hasHotAccounts || !random.chance(hot.share)) return randomTransfer(random);
-      return randomTransfer(random, payers.slice(0, hot.accounts), payees.slice(0, hot.accounts));
+      const payers = funds.payers();
+      if (payers.length === 0 || random.chance(readShare)) return read;
+      const isHot = hasHotAccounts && random.chance(hot.share);
+      const transfer = isHot
+        ? randomTransfer(random, payers.slice(0, hot.accounts), payees.slice(0, hot.accounts))
+        : randomTransfer(random, payers);
+      funds.spend(transfer.input as Transfer);
+      return transfer;
     }
     const proof = await generate(bank, {
       operate: () => bank.send({ ...next(), node: random.pick(clientNodes) }),
+      isExhausted: () => funds.payers().length === 0,
       rate: 100,
       faults: [
         ...onEach(bank, survivedCrashes(promises), ['all']),

@@ -12,7 +12,7 @@ export interface SnapshotOptions extends WithHooks<SnapshotHooks>, WithDisk, Sta
 export type Transfer = { readonly from: string; readonly to: string; readonly amount: number };
 
 interface SnapshotClient extends WithSession {
-  /** Moves `input.amount` from the account `input.from` to `input.to`. The accounts are `a0` to `a39`. Allow negative balances, or open each with 10,000. */
+  /** Moves `input.amount` from the account `input.from` to `input.to`. The accounts are `a0` to `a39`. Allow negative balances, or open each with at least 10,000. Opening balances are not overdrawn, so a long run ends when they are spent. */
   transfer(call: ContractCall<Transfer>): Promise<unknown>;
   /** Returns the current balances by account, all from one consistent state. An account that is left out has 0. */
   read(call: ContractCall): Promise<Readonly<Record<string, number | string>>>;
