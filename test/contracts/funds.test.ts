@@ -4,6 +4,7 @@ import { snapshot } from '../../api/index.ts';
 import { defineService } from '../../api/wrappers.ts';
 import { seconds } from '../../harness/core/model/define.ts';
 import type { FullRunResult } from '../../harness/run/run.ts';
+import type { Transfer } from '../../workloads/contracts/snapshot/options.ts';
 import { problemsOf, runsOf } from './simulated.ts';
 
 async function search(openingBalance: number, duration: number) {
@@ -21,9 +22,11 @@ async function search(openingBalance: number, duration: number) {
   });
   const [first] = await runsOf(bank, 'generated', 1, { duration: seconds(duration) });
   const run = first?.run as FullRunResult;
-  const transfers = run.history.operations.filter(({ action }) => action === 'transfer');
+  const transfers = run.history.operations
+    .filter(({ action }) => action === 'transfer')
+    .map(({ input }) => input as Transfer);
   const paidBy = (account: string) =>
-    transfers.reduce((sum, { input }) => sum + (input.from === account ? input.amount : 0), 0);
+    transfers.reduce((sum, { from, amount }) => sum + (from === account ? amount : 0), 0);
   return { problems: problemsOf(run), paidBy, history: JSON.stringify(run.history) };
 }
 
