@@ -18,7 +18,7 @@ import {
   withNodes,
 } from '../../controller/lookup.ts';
 import { flagsOf, overridesOf, type ResolvedSettings, resolveSettings } from '../../controller/options/options.ts';
-import { knownViolations } from '../../controller/results/outcome.ts';
+import { knownViolations } from '../../controller/results/known-failures.ts';
 import { describeProvenance, provenanceOf } from '../../controller/results/provenance.ts';
 import { publish, type Request } from '../../controller/results/publish.ts';
 import { imageFlags, onImage } from '../../controller/running/against.ts';
