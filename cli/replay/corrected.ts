@@ -4,7 +4,7 @@
  */
 import { counted } from '../../harness/core/measure/format.ts';
 import type { RunResult } from '../../harness/core/model/finding.ts';
-import { currentRevision } from '../../harness/core/model/revision.ts';
+import { isOfOtherRelease } from '../../harness/core/model/release.ts';
 import type { History } from '../../harness/core/model/types.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import { seedOf } from '../../harness/run/run-config.ts';
@@ -12,7 +12,7 @@ import { seedOf } from '../../harness/run/run-config.ts';
 const furtherSeeds = 20;
 
 export const precedesCorrections = ({ header }: History): boolean =>
-  header.linux !== undefined && (header.revision ?? 0) < currentRevision;
+  header.linux !== undefined && isOfOtherRelease(header);
 
 interface Retries {
   /** Plays the stored steps, and stores nothing. */

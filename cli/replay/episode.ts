@@ -5,7 +5,6 @@
 import * as read from '../../controller/options/values.ts';
 import { failedEpisodeOf, playedRoundsOf, storedRoundsOf, withEpisodes } from '../../harness/core/measure/episodes.ts';
 import { seconds } from '../../harness/core/model/define.ts';
-import { runsWith } from '../../harness/core/model/revision.ts';
 import type { History, Nanos } from '../../harness/core/model/types.ts';
 import type { Round } from '../../harness/core/search/round.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
@@ -23,8 +22,7 @@ export function episodeToRepeat(
   stored: History | undefined,
 ): number | undefined {
   const { steps, checkers } = origin.test.scenario;
-  const isOld = stored !== undefined && !runsWith('episodes', stored.header);
-  const hasEpisodes = steps?.hasEpisodes === true && origin.script === undefined && !isOld;
+  const hasEpisodes = steps?.hasEpisodes === true && origin.script === undefined;
   if (flag !== undefined && !hasEpisodes) throw noEpisodes(origin.pattern.id);
   if (flag !== undefined) return readEpisode(flag);
   if (!hasEpisodes || stored === undefined || origin.world === 'sim') return undefined;

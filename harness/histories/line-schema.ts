@@ -146,6 +146,7 @@ const schemas: Readonly<Record<HistoryLine['t'], LineSchema>> = {
     facts: optional(record),
     stalls: optional(oneOf(true)),
     boundaries: optional(oneOf(true)),
+    release: optional(string),
     revision: optional(count),
   }),
   invoke: invocation,

@@ -10,7 +10,6 @@ import { injectionOf } from '../core/faults/cluster.ts';
 import type { Load, LoadAbility } from '../core/faults/load.ts';
 import type { Recorder } from '../core/history/history.ts';
 import { exitGracePeriod, fatalNeeds, isReversible } from '../core/measure/deaths.ts';
-import { runsWith } from '../core/model/revision.ts';
 import type { Evidence, Fault, Nanos, NodeId, ScheduledFault } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
 import { HarnessError } from '../core/util/errors.ts';
@@ -173,7 +172,7 @@ async function injectAndHeal(
   course.label = label;
   const addEvidence = (evidence: Evidence, list: Evidence[], problem: string): void => {
     if (!evidence.took && evidence.nothingToDo !== true) doubts.push(`${label()} ${problem}: ${evidence.how}`);
-    if (!evidence.took || list.length < maxEvidence) list.push(asRecorded(evidence, recorder));
+    if (!evidence.took || list.length < maxEvidence) list.push(evidence);
   };
   const heal = async (active: ActiveFault): Promise<Evidence> => {
     const effect = active.effect?.();
@@ -287,10 +286,3 @@ const failure = (error: unknown): Evidence => ({
   took: false,
   how: error instanceof Error ? error.message : String(error),
 });
-
-/** Evidence is part of a run's digest, so the replay of an older run must not gain a field. */
-function asRecorded(evidence: Evidence, recorder: Recorder): Evidence {
-  const { torn, ...older } = evidence;
-  if (torn === undefined) return evidence;
-  return runsWith('tornEvidence', recorder.header) ? evidence : older;
-}

@@ -2,7 +2,7 @@
 
 import { encodeLineage } from '../core/codec/header.ts';
 import { validateFaults } from '../core/faults/topology.ts';
-import { currentRevision } from '../core/model/revision.ts';
+import { currentRelease } from '../core/model/release.ts';
 import type { Workload, WorkloadPlan } from '../core/model/target.ts';
 import { isSystem } from '../core/model/target-kinds.ts';
 import type { HistoryHeader, Nanos } from '../core/model/types.ts';
@@ -39,8 +39,7 @@ function headerOf(config: RunConfig, workload: Workload, plan: WorkloadPlan): Hi
   const { recoverWithin = 0, failover = false } = script === undefined ? scenario : {};
   const changed = pattern?.isGenerated === true ? { ...config.changed, otherFaults: true } : config.changed;
   const checkers = target.system && checkersOf(config, workload, plan.options);
-  const { sourceWorld, revision = currentRevision } = config;
-  const hasRevision = isSystem(target) || scenario.steps !== undefined || world === 'docker';
+  const { sourceWorld } = config;
   const stored = encodeLineage({
     target: target.name,
     pattern: pattern?.id,
@@ -52,6 +51,7 @@ function headerOf(config: RunConfig, workload: Workload, plan: WorkloadPlan): Hi
   const draws = createRandom(seed).split('schedule');
   return {
     pitchpole: 1,
+    release: currentRelease,
     target: target.name,
     ...defined(stored.names),
     world,
@@ -73,6 +73,5 @@ function headerOf(config: RunConfig, workload: Workload, plan: WorkloadPlan): Hi
     ...defined({ ...stored.script, changed, ...stored.sourceWorld, facts }),
     ...(world !== 'sim' ? {} : isSystem(target) ? { programs: true } : stalls ? { stalls } : {}),
     ...(script === undefined && plan.needsUniqueValues === false ? { boundaries: true } : {}),
-    ...(hasRevision && revision > 0 ? { revision } : {}),
   };
 }

@@ -20,7 +20,7 @@ import { changesOf, crossWorldScenario, type Overrides, settingsOf, withSwarmDur
 /** Identifies a run, so that it can be repeated. */
 export interface Origin
   extends NamedTest,
-    Pick<RunConfig, 'seed' | 'world' | 'sourceWorld' | 'schedule' | 'script' | 'stalls' | 'boundaries' | 'revision'> {
+    Pick<RunConfig, 'seed' | 'world' | 'sourceWorld' | 'schedule' | 'script' | 'stalls' | 'boundaries'> {
   readonly overrides?: Overrides;
   /** Default: the test's settings. */
   readonly settings?: VariantSettings;
@@ -118,7 +118,6 @@ export function originOf(header: HistoryHeader, registry: Registry): Origin & { 
     nodes: header.nodes.length,
     stalls: header.stalls === true,
     boundaries: header.boundaries === true,
-    revision: header.revision ?? 0,
     ...defined({
       overrides: header.changed,
       script: lineage.script,

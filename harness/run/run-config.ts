@@ -80,8 +80,6 @@ export interface RunConfig extends TrialProbes {
   readonly stalls?: boolean;
   /** Whether the workload mixes in its usual share of repeated and boundary values. Default: if the checkers allow for them. */
   readonly boundaries?: boolean;
-  /** See `HistoryHeader.revision`. Default: the current one. */
-  readonly revision?: number;
   /** Switches to different random numbers at a given moment. Simulator only. */
   readonly fork?: Fork;
   /** Stops the load as soon as an online checker finds a violation. Default: false. */

@@ -197,7 +197,6 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/bench/published/mechanisms/snapshot': 300,
   'containers/bench/published/mechanisms/index': 260,
   'containers/bench/published/mechanisms/quorum': 420,
-  'containers/test/compatibility/placeholders/all': 450,
   'containers/test/cli/nightly/jobs': 400,
   'containers/test/cli/nightly/progress': 60,
   'containers/test/contracts/stores': 60,

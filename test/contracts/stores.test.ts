@@ -1,16 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { detect, flawsOf } from '../../bench/contracts/detect.ts';
-import {
-  type Draft,
-  event,
-  fail,
-  fault,
-  historyOf,
-  info,
-  names,
-  note,
-  ok,
-} from '../../checkers/lib/history.fixture.ts';
+import { type Draft, fault, historyOf, info, names, note, ok } from '../../checkers/lib/history.fixture.ts';
 import { seconds } from '../../harness/core/model/define.ts';
 import { hookOutcomeNote } from '../../harness/core/model/steps.ts';
 import type { Fault, Json } from '../../harness/core/model/types.ts';
@@ -19,7 +9,6 @@ import { createRandom } from '../../harness/core/util/random.ts';
 import { index } from '../../targets/mechanisms/index/patterns.ts';
 import { snapshot } from '../../targets/mechanisms/snapshot/patterns.ts';
 import { entries, indexLag } from '../../workloads/contracts/index/model.ts';
-import { recovered } from '../../workloads/contracts/parts/recovery.ts';
 import { freshReads } from '../../workloads/contracts/parts/rows/reads.ts';
 import { balances, lostTime } from '../../workloads/contracts/snapshot/model.ts';
 
@@ -123,19 +112,6 @@ describe('snapshot', () => {
       });
       expect(outcomeOf(unlogged, [paid(0), ...steps, paid(state)]), `seed ${seed}`).toBe('valid');
     }
-  });
-
-  it('in a history of 0.9.0, fails a service that exits at its restart, but waits for one that is starting', () => {
-    const checker = recovered(() => []);
-    const parts = { faults: [fault('kill', ['n1'], 0, 1)], operations: [fail('read', null, 5, 6)] };
-    expect(names(checker.check(historyOf(parts)))).toEqual([]);
-    expect(
-      names(
-        checker.check(
-          historyOf({ ...parts, events: historyOf({}).header.nodes.map((node) => event(node, 'crashed', 2)) }),
-        ),
-      ),
-    ).toEqual(['no-recovery']);
   });
 });
 

@@ -4,7 +4,6 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Capability } from '../../harness/core/faults/cluster.ts';
 import { createRecorder } from '../../harness/core/history/history.ts';
-import { currentRevision } from '../../harness/core/model/revision.ts';
 import { connectEngine } from '../../harness/worlds/docker/engine/engine.ts';
 import { leftoversOf } from '../../harness/worlds/docker/testing/leftovers.ts';
 import { createDockerWorld, type DockerWorld } from '../../harness/worlds/docker/world.ts';
@@ -24,7 +23,6 @@ beforeAll(async () => {
   const roles = probe.roles(3);
   const recorder = createRecorder({
     pitchpole: 1,
-    revision: currentRevision,
     target: probe.name,
     world: 'docker',
     seed: 1,

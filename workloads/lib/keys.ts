@@ -70,8 +70,8 @@ export const finalReads = (
 ): Generator => readKeys(plan, () => keyNames(total), nodes);
 
 /**
- * Final reads of the keys that the load used. In the simulator all planned keys are read: that takes no real time, and
- * stored seeds replay only if their operations stay the same. No older run checks for losses.
+ * Final reads of the keys that the load used. In the simulator all planned keys are read, because that takes no real
+ * time, unless the reads may be repeated to find a loss.
  */
 export const finalReadsOfUsedKeys = (plan: WorkloadPlan, keys: KeyPlan, keysIn = keyField): Generator =>
   isSimulated(plan) && plan.checksLosses !== true

@@ -1,6 +1,5 @@
 /** What the promises and the world let a search do. The generator draws only from this. */
 
-import { runsWith } from '../../harness/core/model/revision.ts';
 import type { StepControls } from '../../harness/core/model/steps.ts';
 import type { Tried } from '../../harness/core/model/types.ts';
 import type { Move, Trigger } from '../../harness/core/search/round.ts';
@@ -56,7 +55,6 @@ export function abilitiesOf(controls: StepControls, generation: Generation): Abi
   const stoppedNodes = nodesToStop(controls, generation).length;
   const isReplicated = replicas !== undefined && can.has('cut');
   const { header } = controls.soFar();
-  const isOperated = runsWith('operatorMoves', header);
   const isPossible: Record<Move['do'], boolean> = {
     leave: isReplicated,
     return: true,
@@ -71,9 +69,9 @@ export function abilitiesOf(controls: StepControls, generation: Generation): Abi
     silence: true,
     hook: hooks.length > 0,
     'change-members': replicas?.hooks?.includes('leave') === true,
-    roll: isOperated && stoppedNodes > 0,
-    'hang-disk': isOperated && isReplicated && replicas.electsLeader && can.has('disk-slow'),
-    flood: isOperated && isReplicated && replicas.floodAt !== undefined,
+    roll: stoppedNodes > 0,
+    'hang-disk': isReplicated && replicas.electsLeader && can.has('disk-slow'),
+    flood: isReplicated && replicas.floodAt !== undefined,
     upgrade: upgradedNodes > 0,
     damage: damages.length > 0,
     'crash-at-site': hasCrashSites(controls, generation.crashes),

@@ -3,7 +3,6 @@
 import { takeoversOf } from '../../checkers/coordination/leadership.ts';
 import { isOk } from '../../harness/core/measure/outcomes.ts';
 import { loadOperations } from '../../harness/core/measure/phases.ts';
-import { runsWith } from '../../harness/core/model/revision.ts';
 import { type HookOutcome, hookFault, hookOutcomeNote } from '../../harness/core/model/steps.ts';
 import type { Fault, NodeId } from '../../harness/core/model/types.ts';
 import { type SearchCoverage, unansweredAuditOf } from '../../harness/core/search/coverage.ts';
@@ -92,10 +91,10 @@ export function coverageOf(search: PlayState, abilities: Abilities): SearchCover
             ...goalsOfWatches(search),
             ...goalsOfProgress(search),
             ...goalsOfRedeployment(search, abilities),
-            ...goalsOfHooks(hooks, runsWith('uncalledHooks', history.header) ? hooksToCall(search, abilities) : []),
+            ...goalsOfHooks(hooks, hooksToCall(search, abilities)),
           ],
     ),
-    ...(seen > 0 && runsWith('operatorMoves', history.header) && { sites: sites.ledger.attempts() }),
+    ...(seen > 0 && { sites: sites.ledger.attempts() }),
     remarks: [
       ...(sites.watched.size > 0 && seen === 0 ? [`no crash site, because ${describeNoFiles(search)}`] : []),
       ...(sites.spared.size > 0 ? ['the crash sites that leave a `*.pid` file empty were left out'] : []),

@@ -1,8 +1,6 @@
 /** What a contract or a workload tells the generator of long histories. */
 
 import { seconds } from '../../harness/core/model/define.ts';
-import { runsWith } from '../../harness/core/model/revision.ts';
-import type { StepControls } from '../../harness/core/model/steps.ts';
 import type { Nanos, NodeId, Operation } from '../../harness/core/model/types.ts';
 import type { Random } from '../../harness/core/util/random.ts';
 import type { RandomHook } from './background.ts';
@@ -107,6 +105,3 @@ export interface Replicas {
 export const catchUpTimeout = (reactsWithin: Nanos): Nanos => 10 * reactsWithin + seconds(10);
 
 export const defaultClients = 6;
-
-/** False in the replay of a run of 0.10.0, whose load and faults must stay exactly as they were. */
-export const hasEpisodes = ({ soFar }: StepControls): boolean => runsWith('episodes', soFar().header);

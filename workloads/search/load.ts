@@ -4,7 +4,7 @@ import { isOk } from '../../harness/core/measure/outcomes.ts';
 import type { StepControls } from '../../harness/core/model/steps.ts';
 import type { Nanos, NodeId } from '../../harness/core/model/types.ts';
 import { alongside } from './background.ts';
-import { defaultClients, hasEpisodes, type Replicas } from './generation.ts';
+import { defaultClients, type Replicas } from './generation.ts';
 
 /** The fast load that opens a run. Compactions and full buffers need many operations without a restart. */
 export const burst = { shareOfRun: 0.2, speedUp: 5 };
@@ -12,8 +12,7 @@ export const burst = { shareOfRun: 0.2, speedUp: 5 };
 const clientsPerNode = 4;
 
 /** Enough clients for each of the nodes to have its own, so that a node that hangs holds up no other. */
-export const clientsFor = (controls: StepControls, nodes: readonly NodeId[]): number =>
-  hasEpisodes(controls) ? Math.max(defaultClients, clientsPerNode * nodes.length) : defaultClients;
+export const clientsFor = (nodes: readonly NodeId[]): number => Math.max(defaultClients, clientsPerNode * nodes.length);
 
 export const nodeOfClient = (nodes: readonly NodeId[], client: number): NodeId =>
   nodes[client % nodes.length] as NodeId;

@@ -14,7 +14,7 @@ export interface SearchControls extends StepControls {
 export function withMaintenance(controls: SearchControls, generation: Generation): Generation {
   const { clientNodes, random, hook } = controls;
   const { hooks, crashes, replicas } = generation;
-  // `consensus` lists a single function itself, in the place that its stored runs rely on.
+  // `consensus` lists a single function itself.
   const maintenance = controls.maintenance?.filter((action) => !replicas?.hooks?.includes(action)) ?? [];
   if (maintenance.length === 0) return generation;
   const callOf =

@@ -8,7 +8,7 @@ it.each([
   ['after', 'invalid'],
   ['before', 'valid'],
 ])('a stale read that starts %s a write returns, in the same nanosecond, is %s', (when, verdict) => {
-  const recorder = withDistinctTimes(createRecorder({ ...historyOf({}).header, revision: 1 }));
+  const recorder = withDistinctTimes(createRecorder(historyOf({}).header));
   const done = { type: 'ok', output: null } as const;
   const write = recorder.invoke({ action: 'write', input: 1 }, 0, 'n1', 0, 'main');
   if (when === 'after') recorder.complete(write, done, 100);

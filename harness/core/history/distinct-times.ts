@@ -2,12 +2,11 @@
  * Simulated clients take no time, so a call can start in the nanosecond in which the last one returned. Checkers that get only
  * times, such as porcupine-ts, would take the two for concurrent. The call is therefore dated a nanosecond later.
  */
-import { runsWith } from '../model/revision.ts';
 import type { Nanos } from '../model/types.ts';
 import type { Recorder } from './history.ts';
 
 export function withDistinctTimes(inner: Recorder): Recorder {
-  if (inner.header.world !== 'sim' || !runsWith('distinctTimes', inner.header)) return inner;
+  if (inner.header.world !== 'sim') return inner;
   let lastCall: Nanos = 0;
   let lastReturn: Nanos = -1;
   return {

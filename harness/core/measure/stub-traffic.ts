@@ -1,14 +1,12 @@
 /** Reads from a history the requests that its stubs received. */
-import { runsWith } from '../model/revision.ts';
 import { type RetryAfter, type StubFailure, stubNotes } from '../model/stack/stub.ts';
-import type { History, HistoryHeader, Nanos, NodeId } from '../model/types.ts';
+import type { History, Nanos, NodeId } from '../model/types.ts';
 
 /** A body is recorded up to this many characters. */
 export const longestStubText = 8000;
 
 /** The same in the run of a contract, which looks for each item of a batch. */
-export const longestContractText = (header: HistoryHeader): number =>
-  runsWith('stubDetails', header) ? 128_000 : longestStubText;
+export const longestContractText = 128_000;
 
 export type StubArrival = {
   readonly id: string;

@@ -40,7 +40,7 @@ const multiples = [
 ] as const;
 
 function durationOf(name: string, value: Json): Nanos | undefined {
-  // No load lasts for days, and stored runs drew their times without such settings.
+  // No load lasts for days.
   if (typeof value === 'string') return value.endsWith('d') ? undefined : parseDuration(value);
   if (typeof value !== 'number') return undefined;
   if (name.endsWith('Ms')) return value * 1e6;

@@ -95,13 +95,11 @@ export interface StepControls {
   readonly workload?: PacedWorkload;
   /** The duration of the scenario. */
   readonly duration: Nanos;
-  /** False in the replay of a run of 0.9.0, whose steps must stay exactly as they were. */
-  readonly isVaried: boolean;
   /** Whether a long wait costs little, as in the simulator. The steps of a library's contract then wait for any promised time. */
   readonly skipsIdleTime: boolean;
   /** The share of the simulator's allowance for such waits that is left. At 0 the steps are ended, and a pass is partial. */
   idleTimeLeft(): number;
-  /** Picks one of the values by the seed, without drawing from `random`. Unless the run `isVaried`, that is the first. */
+  /** Picks one of the values by the seed, without drawing from `random`. */
   vary<Value>(usual: Value, ...others: readonly Value[]): Value;
   now(): Nanos;
   soFar(): History;

@@ -130,12 +130,6 @@ export interface Connection {
   readonly http?: (request: PlainRequest) => Promise<PlainResponse>;
   /** Waiting costs no real time, so a client can afford long timeouts. Simulated contracts of libraries only. */
   readonly skipsIdleTime?: boolean;
-  /** A contract's completions get the notes that 0.11.0 added. Not set in the replay of an older run. */
-  readonly notesAnswers?: boolean;
-  /** A refused connection of the user's own code counts as no effect. Only set in the replay of an older simulated run. */
-  readonly trustsRefusals?: boolean;
-  /** A driver's session is kept after any HTTP error that had no effect. Only set in the replay of an older simulated run. */
-  readonly keepsRejectedSessions?: boolean;
 }
 
 /** Performs the workload's operations against the target. */

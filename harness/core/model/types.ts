@@ -400,6 +400,8 @@ export interface Provenance {
 export interface HistoryHeader extends Provenance {
   /** Version of the file format. */
   readonly pitchpole: 1;
+  /** The version of pitchpole that made the run. Only that one repeats it exactly. Absent before 0.14.0. */
+  readonly release?: string;
   readonly target: string;
   readonly pattern?: string;
   /** The flaw whose scenario was run. Set for both variants. */
@@ -444,7 +446,7 @@ export interface HistoryHeader extends Provenance {
   readonly stalls?: true;
   /** The workload could mix in repeated and boundary values without being asked to. Absent in older histories. */
   readonly boundaries?: true;
-  /** For a service or a run on containers: the revision of the way in which pitchpole runs it, which a replay keeps to. Absent before 0.10.0. */
+  /** Only in a run of a service or on containers that 0.10.0 to 0.13.0 made: 1 to 5, which tells what evidence it recorded. */
   readonly revision?: number;
 }
 

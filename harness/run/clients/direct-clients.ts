@@ -1,5 +1,4 @@
 /** Clients for operations that no generator produces: those of a driver, and those of a scenario's steps. */
-import { runsWith } from '../../core/model/revision.ts';
 import type { Client } from '../../core/model/target.ts';
 import type { Completion, Invocation, NodeId } from '../../core/model/types.ts';
 import { assertCompletion, clientError, guardedConnection } from './client-error.ts';
@@ -33,7 +32,6 @@ export function createDirectClients(
 ): DirectClients {
   const free: Caller[] = [];
   const clients = new Set<Client>();
-  const closesRetired = runsWith('closesRetired', recorder.header);
   let isClosed = false;
   const failedIn = (invocation: Invocation) => (error: unknown) => failed(clientError(error, invocation));
 
@@ -51,7 +49,7 @@ export function createDirectClients(
       assertCompletion(completion, invocation);
       // After an unknown outcome the request may still be running, so its process is retired.
       if (completion.type !== 'info') free.push(caller);
-      else if (closesRetired) {
+      else {
         clients.delete(caller.client);
         caller.client.close();
       }

@@ -3,7 +3,6 @@ import { isApplication } from '../../core/measure/application.ts';
 import { operationsOf, routeOf } from '../../core/measure/no-recovery.ts';
 import { isAnswered, isOk, succeeded } from '../../core/measure/outcomes.ts';
 import { firstFaultAt, lastHealAt } from '../../core/measure/phases.ts';
-import { runsWith } from '../../core/model/revision.ts';
 import type { BackgroundWork } from '../../core/model/target.ts';
 import type { History, Nanos, NodeId, Observation, Operation, Requests } from '../../core/model/types.ts';
 
@@ -27,13 +26,9 @@ export interface ExpectedWork {
 /** A failover also moves the successes from one node to another, but not this often before the first fault. */
 const minAlternations = 3;
 
-/** Whether the check also looks for an action that stopped working although there was no fault. */
-export const mayStopWithoutFault = (history: History): boolean =>
-  isApplication(history) || runsWith('recoveryPhase', history.header);
-
 /** These writes of the built-in workloads have no precondition, so no state of the data justifies refusing them for good. */
 const isUnconditional = (history: History, action: string): boolean =>
-  runsWith('recoveryPhase', history.header) && !isApplication(history) && ['write', 'add', 'append'].includes(action);
+  !isApplication(history) && ['write', 'add', 'append'].includes(action);
 
 export function expectedActions(history: History, members: readonly NodeId[], routedBy?: string): ExpectedAction[] {
   const [faultAt, healAt] = [firstFaultAt(history), lastHealAt(history)];
@@ -47,8 +42,7 @@ export function expectedActions(history: History, members: readonly NodeId[], ro
   const kinds = [...byAction].map(([action, calls]): [Requests, Operation[]] => [{ action }, calls]);
   // A database that stays read-only still commits the transactions that only read.
   const writing: Requests = { action: 'txn', writes: true };
-  if (runsWith('writesRecover', history.header))
-    kinds.push([writing, operationsOf({ ...writing, nodes: members }, byAction.get('txn') ?? [])]);
+  kinds.push([writing, operationsOf({ ...writing, nodes: members }, byAction.get('txn') ?? [])]);
   return kinds.flatMap(([requests, calls]) => {
     const { action } = requests;
     const load = calls.filter(({ phase }) => phase !== 'final');
@@ -57,7 +51,7 @@ export function expectedActions(history: History, members: readonly NodeId[], ro
     // If the first fault came too early for a baseline, the whole load shows what the system can do.
     const whole = served.length > 0 ? baseline : load;
     // An action may have stopped working in the baseline.
-    const sample = mayStopWithoutFault(history) ? whole.slice(0, whole.findLastIndex(succeeded) + 1) : whole;
+    const sample = whole.slice(0, whole.findLastIndex(succeeded) + 1);
     const chance = sample.filter(succeeded).length / (sample.length + 1);
     if (chance === 0) return [];
     const works = isUnconditional(history, action) && calls.some(isOk) ? isOk : isAnswered;

@@ -7,7 +7,6 @@
 import { deathsOf, isRestarted, lastChangeOf } from '../../core/measure/deaths.ts';
 import { operationsOf } from '../../core/measure/no-recovery.ts';
 import { isAnswered } from '../../core/measure/outcomes.ts';
-import { injectedFaults } from '../../core/measure/phases.ts';
 import { commonestError } from '../../core/measure/serving.ts';
 import type { BackgroundWork, Workload } from '../../core/model/target.ts';
 import type { History, Nanos, NodeId, Observation, Operation } from '../../core/model/types.ts';
@@ -22,7 +21,6 @@ import {
   expectedActions,
   expectedWork,
   hasResumed,
-  mayStopWithoutFault,
   observationsSinceHeal,
 } from './expectations.ts';
 import { createPatience, type Deadline } from './patience.ts';
@@ -74,7 +72,7 @@ export function checksRecovery({ scenario, script, world, test }: RunConfig): bo
 export async function checkRecovery(options: FinalCheckOptions): Promise<void> {
   const { world, recorder, load, backgroundWork } = options;
   const history = recorder.soFar();
-  if ((injectedFaults(history).length === 0 && !mayStopWithoutFault(history)) || hasLostNode(history)) return;
+  if (hasLostNode(history)) return;
   const members = (world.cluster.administration?.members() ?? world.cluster.nodes).filter(
     (node) => !options.mayStayDown.includes(node),
   );

@@ -13,7 +13,6 @@ import { formatDuration, truncate } from '../../core/measure/format.ts';
 import { isOk } from '../../core/measure/outcomes.ts';
 import { firstFaultAt } from '../../core/measure/phases.ts';
 import { commonestError } from '../../core/measure/serving.ts';
-import { runsWith } from '../../core/model/revision.ts';
 import {
   type RecoveryControls,
   type RecoveryOutcome,
@@ -23,7 +22,6 @@ import {
 import type { Scenario } from '../../core/model/target.ts';
 import {
   type History,
-  type HistoryHeader,
   type Nanos,
   type NodeEvent,
   type NodeId,
@@ -76,10 +74,10 @@ const maxAnswerLength = 120;
 const maxOutputLength = 300;
 
 /** Undefined if the run has no recovery phase. */
-export function recoveryPlanOf({ scenario, script }: RunConfig, header: HistoryHeader): RecoveryPlan | undefined {
+export function recoveryPlanOf({ scenario, script }: RunConfig): RecoveryPlan | undefined {
   const { steps, acceptedCrashes, checkers, recoverWithin: limit = 0 } = scenario;
   // Only a service that `defineService` made says which of its nodes may exit, and how long it may take.
-  if (!runsWith('recoveryPhase', header) || acceptedCrashes === undefined || limit === 0) return undefined;
+  if (acceptedCrashes === undefined || limit === 0) return undefined;
   if (steps === undefined && scenario.leastSuccess === 0) return undefined;
   if (script !== undefined && script.finalReads !== true) return undefined;
   return { limit, acceptedCrashes, checkers, ...defined({ steps }) };

@@ -10,7 +10,6 @@
 
 import { isApplication } from '../../core/measure/application.ts';
 import { formatDuration } from '../../core/measure/format.ts';
-import { runsWith } from '../../core/model/revision.ts';
 import type { Nanos, NodeId, ScheduledFault } from '../../core/model/types.ts';
 import type { Random } from '../../core/util/random.ts';
 import type { FaultInjector, RunningFault } from '../fault-injector.ts';
@@ -45,7 +44,6 @@ export async function playInSequence(options: SequenceOptions): Promise<string |
   let recovery: Recovery | undefined;
   let unrecovered: { readonly running: RunningFault; readonly endsAt: Nanos }[] = [];
   let lastLabel = 'the start of the load';
-  const mayEndInSilence = runsWith('finalSilence', options.soFar().header);
   let isSilent = false;
 
   const sleepUntil = (time: Nanos): Promise<void> => cluster.sleep(Math.max(0, time - cluster.now()));
@@ -104,14 +102,14 @@ export async function playInSequence(options: SequenceOptions): Promise<string |
     for (const fault of faults) {
       const at = faults === schedule ? fault.at : lastEnd + extraGap;
       lastEnd = Math.max(lastEnd, at + fault.lasts);
-      const problem = await play({ ...fault, at }, number++, mayEndInSilence && isFinalLull(fault, duration));
+      const problem = await play({ ...fault, at }, number++, isFinalLull(fault, duration));
       if (problem !== undefined || isOver()) return problem;
     }
     const problem = await recoverBy(lastEnd);
     if (problem !== undefined) return problem;
   }
   await sleepUntil(Math.max(start, origin) + duration);
-  const worker = mayEndInSilence && !isSilent ? await workerToKill(options) : undefined;
+  const worker = isSilent ? undefined : await workerToKill(options);
   if (worker === undefined) return undefined;
   const kill = {
     nemesis: 'kill',

@@ -2,7 +2,6 @@
 
 import { nothing } from '../../core/generators/generators.ts';
 import type { RunResult } from '../../core/model/finding.ts';
-import { runsWith } from '../../core/model/revision.ts';
 import { namingOutages } from '../../core/model/stack/closed-address.ts';
 import { followingDiscovery } from '../../core/model/stack/discovery.ts';
 import type { Client, Connection, Workload, WorkloadPlan } from '../../core/model/target.ts';
@@ -70,12 +69,12 @@ interface Clients {
 
 function clientsOf({ config, workload, client, header, random, recorder }: PreparedRun): Clients {
   const { scenario, settings, test } = config;
-  const features = { skipsIdleTime: skipsIdleTime(scenario, header), notesAnswers: runsWith('answerNotes', header) };
+  const features = { skipsIdleTime: skipsIdleTime(scenario, header) };
   // The clients of the other tests have always been free to call a server of the host.
   const reach = scenario.steps?.pacesWorkload ? 'own-containers' : 'anywhere';
   function open(connection: Connection): Client {
     const opened = followingDiscovery(client, reach)({ ...connection, ...features }, settings);
-    return runsWith('namedOutages', header) ? namingOutages(opened) : opened;
+    return namingOutages(opened);
   }
   const sabotage = test?.sabotage;
   const saboteur = sabotage && createSaboteur(sabotage, workload, { random: random.split('sabotage'), recorder });
@@ -108,7 +107,7 @@ function optionsOf(run: PreparedRun): Omit<InterpreterOptions, 'world' | 'open'>
       signal,
       recoverWithin: header.load?.recoverWithin,
       failover: header.load?.failover,
-      recovery: recoveryPlanOf(config, header),
+      recovery: recoveryPlanOf(config),
     }),
   };
 }

@@ -6,7 +6,6 @@ import type { Generator } from '../../core/generators/generator.ts';
 import { withDistinctTimes } from '../../core/history/distinct-times.ts';
 import type { Recorder } from '../../core/history/history.ts';
 import { createRecorder } from '../../core/history/history.ts';
-import { currentRevision, runsWith } from '../../core/model/revision.ts';
 import { hookFault } from '../../core/model/steps.ts';
 import type { Target, Workload, WorkloadPlan } from '../../core/model/target.ts';
 import { isSystem } from '../../core/model/target-kinds.ts';
@@ -113,10 +112,8 @@ export async function prepare(config: RunConfig, secrets: Secrets | undefined): 
 }
 
 /** The search reads the nodes after each round, so only a test under load depends on its final reads. */
-const checksLosses = ({ scenario, revision = currentRevision }: RunConfig): boolean =>
-  scenario.steps === undefined &&
-  runsWith('keptWrites', { revision }) &&
-  scenario.checkers.some(({ readAgain }) => readAgain !== undefined);
+const checksLosses = ({ scenario }: RunConfig): boolean =>
+  scenario.steps === undefined && scenario.checkers.some(({ readAgain }) => readAgain !== undefined);
 
 function refuseUnknownNemeses({ target, scenario, schedule, registries }: RunConfig): void {
   const names = schedule?.map(({ nemesis }) => nemesis) ?? scenario.faults.flatMap(nemesesOf);

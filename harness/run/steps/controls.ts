@@ -1,7 +1,6 @@
 /** What steps can do in a run: inject faults, send operations and wait. */
 
 import { formatDuration } from '../../core/measure/format.ts';
-import { runsWith } from '../../core/model/revision.ts';
 import { hookFault, type InjectedFault, type StepControls, type Steps } from '../../core/model/steps.ts';
 import { type JsonObject, type Nanos, type NodeId, type Operation, unknownNode } from '../../core/model/types.ts';
 import { assert } from '../../core/util/errors.ts';
@@ -37,7 +36,6 @@ export function controlsOf(options: StepsOptions): StepControls {
   const { cluster, now } = world;
   const skipsIdleTime = options.skipsIdleTime === true;
   const firstNode = clientNodes[0] as NodeId;
-  const isVaried = runsWith('variation', recorder.header);
   const variation = options.random.split('variation');
   const random = options.random.split('steps');
   let faults = recorder.soFar().faults.length;
@@ -94,13 +92,12 @@ export function controlsOf(options: StepsOptions): StepControls {
   return {
     cluster,
     duration,
-    isVaried,
     skipsIdleTime,
     idleTimeLeft: () => idleTimeLeft(world, recorder),
-    vary: (usual, ...others) => (isVaried ? variation.pick([usual, ...others]) : usual),
+    vary: (usual, ...others) => variation.pick([usual, ...others]),
     clientNodes,
     random,
-    faultRandom: runsWith('episodes', recorder.header) ? options.random.split('faults') : random,
+    faultRandom: options.random.split('faults'),
     rules: options.steps?.rules ?? [],
     now,
     soFar: recorder.soFar,

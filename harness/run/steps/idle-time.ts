@@ -5,14 +5,13 @@
 import type { Recorder } from '../../core/history/history.ts';
 import { formatDuration } from '../../core/measure/format.ts';
 import { seconds } from '../../core/model/define.ts';
-import { runsWith } from '../../core/model/revision.ts';
 import { type StepControls, untestedNote } from '../../core/model/steps.ts';
 import type { Scenario } from '../../core/model/target.ts';
 import type { HistoryHeader, Nanos } from '../../core/model/types.ts';
 import type { World } from '../../core/model/world.ts';
 
 export const skipsIdleTime = ({ steps }: Scenario, header: HistoryHeader): boolean =>
-  header.world === 'sim' && steps?.waitsLong === true && runsWith('drawnSituations', header);
+  header.world === 'sim' && steps?.waitsLong === true;
 
 /** After this time, the pauses between polls grow by this share of the further wait. */
 const backoff = { after: seconds(10), share: 0.05 };

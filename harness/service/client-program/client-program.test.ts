@@ -31,7 +31,7 @@ function clientOf({ clients }: ReturnType<typeof defineService>, ...outputs: Jso
     mask: String,
     fail() {},
   });
-  const connection = { node: 'n1', nodes: ['n1'], notesAnswers: true, stack: { clientProgram: channel } };
+  const connection = { node: 'n1', nodes: ['n1'], stack: { clientProgram: channel } };
   const client = Object.values(clients).at(-1)?.(connection as unknown as Connection, {});
   const send = (action: string, input: Invocation['input'] = null) =>
     new Promise<Completion>((resolve, reject) =>

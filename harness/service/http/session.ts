@@ -159,7 +159,7 @@ export async function overHttp(
     const failure = classify(error, timeoutMs);
     if (failure === undefined) throw error;
     // A driver may have sent the request on an earlier connection.
-    if (failure.isRefusedConnection && !session.hasMet(error) && !connection.trustsRefusals) session.bypass();
+    if (failure.isRefusedConnection && !session.hasMet(error)) session.bypass();
     if (isRead || (failure.rejected && !session.mayHaveWritten())) return noted(rejection(failure), failure);
     if (!failure.rejected) return noted(completionOf('info', failure), failure);
     const message = `${failure.message} (another request of this operation may have been applied)`;

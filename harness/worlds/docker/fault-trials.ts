@@ -4,7 +4,6 @@ import type { ActiveFault, Cluster } from '../../core/faults/cluster.ts';
 import type { FaultKind, FaultOf, FaultSpec } from '../../core/faults/faults.ts';
 import { createRecorder } from '../../core/history/history.ts';
 import { seconds } from '../../core/model/define.ts';
-import { currentRevision } from '../../core/model/revision.ts';
 import type { Target } from '../../core/model/target.ts';
 import type { impossible } from './agent/protocol.ts';
 import { type Engine, reasonOf } from './engine/engine.ts';
@@ -17,7 +16,6 @@ import { createDockerWorld } from './world.ts';
 export async function tryFaults(engine: Engine, image: string, names: readonly string[]): Promise<Map<string, string>> {
   const run = { seed: 1, variant: {} };
   const recorder = createRecorder({
-    revision: currentRevision,
     ...run,
     pitchpole: 1,
     target: 'doctor',

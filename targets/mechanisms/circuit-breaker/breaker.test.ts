@@ -238,8 +238,7 @@ test('agrees with an oracle that remembers every call', () => {
     fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
       const { breaker, call } = breakerWith(settings);
       const model = oracle(settings);
-      // In the first window of its clock, the breaker keeps its counts when it closes. Stored runs are regenerated from their
-      // seed, so correcting that needs a new revision.
+      // In the first window of its clock, the breaker keeps its counts when it closes.
       let now = ms(settings.windowMs);
       for (const { after, outcome } of steps) {
         now += ms(after);

@@ -21,9 +21,9 @@ function lastTestOf(target: Target) {
   return named.at(-1) as (typeof named)[number];
 }
 
-function run(service: ServiceInput, revision = 1) {
+function run(service: ServiceInput) {
   const target = defineService(service);
-  return runOnce({ ...runConfigOf(lastTestOf(target), 'sim'), seed: 1, revision, registries: combine([target]) });
+  return runOnce({ ...runConfigOf(lastTestOf(target), 'sim'), seed: 1, registries: combine([target]) });
 }
 
 const store = (BUG: string, fields: Partial<ServiceInput>): ServiceInput => ({
@@ -103,12 +103,6 @@ describe('a workload', () => {
 
   it('skips damage if no file matches', async () => {
     expect(whyInconclusive(await run(store('none', flipIn('^nowhere'))))).toContain('bit-flip was skipped');
-  });
-
-  it('keeps to the run of 0.9.0 if the header has no revision', async () => {
-    const { history } = await run(store('loses-a-key', { faults: ['none'] }), 0);
-    expect(history.header).not.toHaveProperty('revision');
-    expect(history.events.map(({ name }) => name)).not.toContain('recovery-outcome');
   });
 });
 

@@ -1,14 +1,13 @@
 /** A session whose token has ended. */
 import { expect, test } from 'vitest';
 import { type ContractCall, defineService, log } from '#api/index';
-import { currentRevision } from '#harness/core/model/revision';
 import { runOnce } from '#harness/run/run';
 import { configOf } from './driver.ts';
 
 type Call<Input> = ContractCall<Input, string>;
 
 /** Returns the number of tokens that the client has used. */
-async function countTokens(refusal: number, revision = currentRevision): Promise<number> {
+async function countTokens(refusal: number): Promise<number> {
   const used = new Set<string>();
   const headersOf = (authorization: string): Record<string, string> => {
     used.add(authorization);
@@ -35,7 +34,7 @@ async function countTokens(refusal: number, revision = currentRevision): Promise
     }),
   });
   // There is no fault, because a broken connection would close the sessions too.
-  await runOnce({ ...configOf(target, 'sim', [{ do: 'return' }]), revision });
+  await runOnce(configOf(target, 'sim', [{ do: 'return' }]));
   return used.size;
 }
 
@@ -45,8 +44,4 @@ test.each([401, 403])('a session is replaced after HTTP %i', async (refusal) => 
 
 test.each([409, 429])('a session is kept after HTTP %i', async (refusal) => {
   expect(await countTokens(refusal)).toBe(1);
-});
-
-test('the replay of a run of 0.12.0 keeps the session after HTTP 401', async () => {
-  expect(await countTokens(401, 4)).toBe(1);
 });

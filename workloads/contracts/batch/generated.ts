@@ -53,7 +53,7 @@ function sequences({ promises, has }: Given<Promises>): Sequences<Move> {
     nemeses: ['dependency'],
     adapt: (call) => withRepeats(readingAcknowledgements(call, promises)),
     moveMix: varied<Move>((random) => {
-      const next = moveMixOf(['submit'], () => drawFault(random, promises))(random, false);
+      const next = moveMixOf(['submit'], () => drawFault(random, promises))(random);
       const flushShare = has('flush') ? random.pick([0, 0, 0.2]) : 0;
       return () => (random.chance(flushShare) ? 'flush' : next());
     }, vary),

@@ -17,7 +17,6 @@ import { usualLanes } from '../parts/sequences/definition.ts';
 import { type MoveMix, someOf } from '../parts/sequences/draw.ts';
 import { drawServerError } from '../parts/sequences/inputs.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
-import { drawsSituations } from '../parts/sequences/rounds.ts';
 import { tryOut } from '../parts/try-out.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
@@ -72,11 +71,8 @@ function sequences(given: Given<Promises>): Sequences<Move> {
   // An open breaker would look like a cached error.
   const allFaults = promisesOf(service, 'circuit-breaker') === undefined ? (Object.keys(faults) as LoadFault[]) : [];
   const cancels = has('readAndCancel') && allFaults.length > 0;
-  const moveMix: MoveMix<Move> = (random, drawsDetails) => {
-    const details = () =>
-      drawsDetails
-        ? { status: drawServerError(random), slowness: random.pick([0.05, 0.3, 1, 1]) }
-        : { status: usualStatus, slowness: 1 };
+  const moveMix: MoveMix<Move> = (random) => {
+    const details = () => ({ status: drawServerError(random), slowness: random.pick([0.05, 0.3, 1, 1]) });
     const nodes = someOf(random, service.clientNodes);
     const others = someOf<Move>(random, [
       { action: 'read', node: random.pick(nodes) },
@@ -99,7 +95,7 @@ function sequences(given: Given<Promises>): Sequences<Move> {
     describe: (move) => ('fault' in move ? describeFault(move) : describeCall(move)),
     async prepare(controls, newKey) {
       const reader = await openReader(controls, given, newKey);
-      if (cancels && drawsSituations(controls)) {
+      if (cancels) {
         await tryOut(controls, () => ({ action: 'read', key: newKey(), input: lateCancellation(given.timeout) }));
       }
       const route = loadRouteOf(controls.soFar(), promises);

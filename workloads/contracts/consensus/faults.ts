@@ -106,7 +106,6 @@ function membershipChoices(group: Group, transfers: Transfers): FaultChoice[] {
   return group.has('leave') && group.rejoinsAtOnce ? [{ kind: 'membership', inject }] : [];
 }
 
-/** What the search and the replay of an old run have in common. */
 export function faultsAndHooks(
   group: Group,
   transfers: Transfers,
@@ -114,7 +113,7 @@ export function faultsAndHooks(
   const { promises, clientNodes, send } = group;
   const maintain = () => group.hook({ action: 'maintain', input: null, node: group.random.pick(clientNodes) });
   return {
-    clients: clientsFor(group, clientNodes),
+    clients: clientsFor(clientNodes),
     rate: 100,
     reactsWithin: promises.electionTimeout,
     faults: [...faultChoices(group, transfers), ...membershipChoices(group, transfers)],

@@ -7,14 +7,12 @@ import { defined } from '#harness/core/util/defined';
 import { leaderAt } from '../../lib/timeline.ts';
 import { alongside } from '../../search/background.ts';
 import { nemesesOfReplicas, survivedCrashes } from '../../search/faults.ts';
-import { type Generation, hasEpisodes } from '../../search/generation.ts';
+import type { Generation } from '../../search/generation.ts';
 import { runSearch } from '../../search/search.ts';
-import { replayOldGroup } from '../old-runs/consensus.ts';
 import type { Given, ScenarioDefinition } from '../parts/definition.ts';
 import { isOk } from '../parts/history.ts';
 import { nemesesOfDamage } from '../parts/minority.ts';
 import { withDeletes } from '../parts/rows/rows.ts';
-import { hasStoredRounds } from '../parts/search.ts';
 import { tryOut } from '../parts/try-out.ts';
 import { tryWatch } from '../parts/watches/try-out.ts';
 import { createTransfers, faultsAndHooks } from './faults.ts';
@@ -41,8 +39,8 @@ export const generated: ScenarioDefinition<Promises> = {
     ],
     leastSuccess: 0,
     steps(controls) {
-      const group = groupOf(controls, given, 'write', hasEpisodes(controls));
-      return hasStoredRounds(controls) ? steps(group, given) : replayOldGroup(group);
+      const group = groupOf(controls, given, 'write', true);
+      return steps(group, given);
     },
   }),
 };

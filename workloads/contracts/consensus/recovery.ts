@@ -1,5 +1,4 @@
 /** After the faults, the group returns every acknowledged key, and commits a write. */
-import { runsWith } from '#harness/core/model/revision';
 import type { RecoveryControls } from '#harness/core/model/steps';
 import type { Invocation, NodeId } from '#harness/core/model/types';
 import { isOk, successesOf } from '../parts/history.ts';
@@ -14,7 +13,7 @@ export async function recover(controls: RecoveryControls): Promise<void> {
   const writes = successesOf(soFar(), 'write', 'append');
   if (writes.length === 0) return;
   // Followers may refuse, so each request starts at the node that served the last one.
-  const lastServed = runsWith('storedRounds', soFar().header) ? soFar().operations.findLast(isOk) : undefined;
+  const lastServed = soFar().operations.findLast(isOk);
   let lastServing = lastServed === undefined ? 0 : Math.max(0, clientNodes.indexOf(lastServed.node));
   async function serve(invocationOf: () => Invocation): Promise<void> {
     const start = lastServing;

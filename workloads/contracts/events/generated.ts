@@ -4,11 +4,11 @@ import { turnsOn } from '../../search/draws.ts';
 import { type FaultChoice, survivedCrashes } from '../../search/faults.ts';
 import type { Generation } from '../../search/generation.ts';
 import { nodeOfClient } from '../../search/load.ts';
+import { runSearch } from '../../search/search.ts';
 import type { ScenarioDefinition } from '../parts/definition.ts';
 import { degrade } from '../parts/dependency/dependency.ts';
 import { backendsOf, eventRateOf, pipelineFaults, pipelineNemeses, takeDown } from '../parts/pipeline.ts';
 import { failoverNemeses, failoverOf, replicasAmong, withFailoverHint } from '../parts/replicas/failover.ts';
-import { generate } from '../parts/search.ts';
 import type { Promises } from './options.ts';
 import { killWithEvents } from './scenarios/faults.ts';
 import { queuePlan } from './scenarios/queue.ts';
@@ -66,7 +66,7 @@ const withConsumers = scenario({
         throttle.reset();
       },
     };
-    const searched = await generate(bus, promises.failsOver ? withReplicas(bus, generation) : generation);
+    const searched = await runSearch(bus, promises.failsOver ? withReplicas(bus, generation) : generation);
     await finish(bus);
     const proof = `${searched}${await resetConsumers(bus)}`;
     return bus.cluster.nodes.length > 1 && promises.failsOver === undefined ? withFailoverHint(bus, proof) : proof;

@@ -122,7 +122,7 @@ function deliveryIn(history: History, setup: Setup): Verdict {
 const isCutOff = (history: History, { promises: { dependency }, has }: Setup): boolean =>
   dependency !== undefined &&
   !has('effects') &&
-  requestsTo(history, dependency).some(({ text }) => text.length >= longestContractText(history.header));
+  requestsTo(history, dependency).some(({ text }) => text.length >= longestContractText);
 
 export const deliversInTime = (setup: Setup): Checker =>
   limit({

@@ -1,11 +1,10 @@
 /** The generated history of a table with an index. */
 
 import { milliseconds } from '#harness/core/model/define';
-import { runsWith } from '#harness/core/model/revision';
 import { turnsOn } from '../../search/draws.ts';
 import { onEach, survivedCrashes } from '../../search/faults.ts';
+import { runSearch } from '../../search/search.ts';
 import { hooksByName, randomHook } from '../parts/hooks.ts';
-import { generate } from '../parts/search.ts';
 import { tryWatch } from '../parts/watches/try-out.ts';
 import { rebuildHookOf } from './rebuild-hook.ts';
 import { rows, scenario } from './scenarios/table.ts';
@@ -33,14 +32,13 @@ export const generated = scenario({
       return countsUp ? (rows[position++ % rows.length] as string) : random.pick(rows);
     }
     const { header } = table.soFar();
-    const isVaried = runsWith('variedKeyValues', header);
     // An index needs equal numbers, and a watch distinct ones.
-    const hasLongTexts = isVaried && !['find', 'range', 'watch'].some(table.has) && turnsOn(random);
+    const hasLongTexts = !['find', 'range', 'watch'].some(table.has) && turnsOn(random);
     // A rebuild repairs the index, so the opening burst and most rounds have none. Most trials have only one round.
-    let mayRebuild = isVaried && header.changed?.isTrial === true && random.chance(shares.roundsWithRebuilds);
+    let mayRebuild = header.changed?.isTrial === true && random.chance(shares.roundsWithRebuilds);
     const targets = ['all', ...(service.nodes.length > 1 ? service.nodes : [])];
     if (table.has('watch')) await tryWatch(table, () => table.succeed(table.newWrite(nextKey())));
-    return generate(table, {
+    return runSearch(table, {
       ...(table.has('watch') && { watchedNodes: table.clientNodes }),
       operate() {
         if (table.has('find') && random.chance(shares.searches)) return ask(random.pick(table.searches));

@@ -22,7 +22,6 @@ import type { Player, Sequences } from '../parts/sequences/definition.ts';
 import { usualLanes } from '../parts/sequences/definition.ts';
 import { type MoveMix, someOf } from '../parts/sequences/draw.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
-import { drawsSituations } from '../parts/sequences/rounds.ts';
 import { tryOut } from '../parts/try-out.ts';
 import { model } from './model.ts';
 import type { Promises } from './options.ts';
@@ -95,7 +94,7 @@ function sequences({ promises, service, has, timeout }: Given<Promises>): Sequen
     async prepare(controls) {
       const locks = locksOf(controls, promises, has('write'));
       await tryOperations(locks);
-      if (has('acquireAndCancel') && drawsSituations(controls)) await tryCanceling(locks, timeout);
+      if (has('acquireAndCancel')) await tryCanceling(locks, timeout);
       const waits = !(await refusesSoon(locks));
       const room = { perLock: waits ? maxOpen.waits : maxOpen.refuses, left: waits ? maxWaiters : never };
       return {

@@ -1,19 +1,18 @@
 import { milliseconds } from '#harness/core/model/define';
-import { runsWith } from '#harness/core/model/revision';
 import type { StepControls } from '#harness/core/model/steps';
 import type { NodeId, Operation } from '#harness/core/model/types';
 import { maxOf } from '../../lib/sorted.ts';
 import { calledIn } from '../../lib/timeline.ts';
 import { turnsOn } from '../../search/draws.ts';
 import { type FaultChoice, nemesesOfReplicas, onEach, survivedCrashes } from '../../search/faults.ts';
-import { hasEpisodes, type Replicas, type Route } from '../../search/generation.ts';
+import type { Replicas, Route } from '../../search/generation.ts';
 import { clientsFor, nodeOfClient } from '../../search/load.ts';
+import { runSearch } from '../../search/search.ts';
 import { isOk } from '../parts/history.ts';
 import { nemesesOfDamage, promisedDamages, unpromisedDamages } from '../parts/minority.ts';
 import { killingEachTier } from '../parts/pipeline.ts';
 import { reactionTimeOf } from '../parts/replicas/failover.ts';
 import { membershipHooks } from '../parts/replicas/membership.ts';
-import { generate } from '../parts/search.ts';
 import { entriesOf } from './rules/records.ts';
 import { failoverTimeOf, replicaFaults } from './scenarios/failover.ts';
 import { type Log, scenario } from './scenarios/scenario.ts';
@@ -36,9 +35,8 @@ export const generated = scenario({
     const repeats = promises.deduplicates !== undefined && turnsOn(random);
     const acknowledged = log.offsets();
     let verified = Number.NEGATIVE_INFINITY;
-    const hasOwnClients = promises.failsOver && hasEpisodes(log);
     async function operate(client: number, route?: Route): Promise<Operation> {
-      const node = route?.node ?? (hasOwnClients ? nodeOfClient(log.clientNodes, client) : undefined);
+      const node = route?.node ?? (promises.failsOver ? nodeOfClient(log.clientNodes, client) : undefined);
       if (random.chance(shares.polls)) return log.poll(random.pick(acknowledged.slice(-lookBack)), node);
       const append = await log.append(log.newValue(), node);
       if (isOk(append)) acknowledged.push(Number(append.completion.output));
@@ -50,9 +48,9 @@ export const generated = scenario({
     const crashes = onEach(log, survivedCrashes(promises), ['all']).map((choice) =>
       choice.kind === 'power' && !promises.repairsTornWrites ? gate.betweenCalls(choice) : choice,
     );
-    return generate(log, {
+    return runSearch(log, {
       operate: (client, route) => gate.pass(() => operate(client, route)),
-      clients: clientsFor(log, log.clientNodes),
+      clients: clientsFor(log.clientNodes),
       rate: 60,
       faults: [
         ...crashes,
@@ -64,8 +62,7 @@ export const generated = scenario({
       replicas: promises.failsOver && log.cluster.nodes.length > 1 ? replicasOf(log) : undefined,
       crashes: {
         targets: () => ['all', ...(promises.failsOver ? log.cluster.nodes : [])],
-        nemeses: () =>
-          runsWith('powerAtSites', log.soFar().header) ? survivedCrashes(promises) : crashesAmidWrites(log),
+        nemeses: () => survivedCrashes(promises),
         hooksAt: () => Object.fromEntries(log.hooks.map((trim) => ['trim', trim])),
       },
       async verify() {

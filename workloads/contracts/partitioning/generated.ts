@@ -4,12 +4,11 @@ import { milliseconds, seconds } from '#harness/core/model/define';
 import { compareReplicas, readsToAudit } from '../../search/audit.ts';
 import { turnsOn } from '../../search/draws.ts';
 import { type FaultChoice, isolating, nemesesOfReplicas, onEach, survivedCrashes } from '../../search/faults.ts';
-import type { Generation } from '../../search/generation.ts';
-import { hasEpisodes, type Replicas } from '../../search/generation.ts';
+import type { Generation, Replicas } from '../../search/generation.ts';
 import { clientsFor, newestKey, nodeOfClient } from '../../search/load.ts';
+import { runSearch } from '../../search/search.ts';
 import { createKeyPicker } from '../parts/rows/key-names.ts';
 import { inBatches, keysWrittenSince } from '../parts/rows/rows.ts';
-import { generate } from '../parts/search.ts';
 import { createMover, type FirstCall, type Mover, perform } from './scenarios/mover.ts';
 import { needsMove } from './scenarios/moves.ts';
 import { type Owners, type Shards, scenario } from './scenarios/shards.ts';
@@ -26,9 +25,9 @@ export const generated = scenario({
     const { promises, has, clientNodes, now, soFar } = shards;
     const mover = needsMove.isMet(shards) ? createMover(shards, first, shards.vary('move', 'join')) : undefined;
     let verifiedAt = 0;
-    return generate(shards, {
+    return runSearch(shards, {
       operate: createLoad(shards, mover),
-      clients: clientsFor(shards, clientNodes),
+      clients: clientsFor(clientNodes),
       rate: 80,
       reactsWithin: Math.max(seconds(1), promises.othersServeWithin ?? 0),
       faults: [...faultChoices(shards, first), ...(mover ? moveChoices(shards, mover) : [])],
@@ -75,9 +74,8 @@ function createLoad(shards: Shards, mover: Mover | undefined): Generation['opera
   const { promises, random, send } = shards;
   const nextKey = createKeyPicker(random, shards.keys());
   const deletes = turnsOn(random);
-  const hasOwnRouter = hasEpisodes(shards);
   return (client) => {
-    const node = hasOwnRouter ? nodeOfClient(shards.clientNodes, client) : shards.router();
+    const node = nodeOfClient(shards.clientNodes, client);
     if (promises.completeScans && random.chance(shares.scans)) return send({ action: 'scan', input: null, node });
     const key = mover !== undefined && random.chance(shares.movingKeys) ? random.pick(mover.moving()) : nextKey();
     return random.chance(shares.reads)

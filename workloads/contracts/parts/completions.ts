@@ -1,10 +1,6 @@
-/**
- * How a service answered. Histories from before 0.11.0 have only the words of an error, and only this file reads those. A change to
- * the patterns changes their verdicts.
- */
-import { runsWith } from '#harness/core/model/revision';
+/** How a service answered. Histories from before 0.11.0 have only the words of an error, and only this file reads those. */
 import type { HookOutcome } from '#harness/core/model/steps';
-import type { Completion, Fault, History } from '#harness/core/model/types';
+import type { Completion, Fault } from '#harness/core/model/types';
 import { errorOf } from './history.ts';
 
 const oldWords = {
@@ -45,17 +41,8 @@ export const declined = (action: string, type: 'fail' | 'info' = 'fail'): Comple
 export const wasDeclined = (completion: Completion): boolean =>
   completion.notes?.declined === true || oldWords.declined.test(errorOf(completion));
 
-export function wasHookDeclined({ header }: History, call: Fault, outcome: HookOutcome | undefined): boolean {
-  return runsWith('answerNotes', header) ? outcome?.declined === true : oldWords.declinedHook.test(call.what);
-}
-
-/** The replay of an older run must record exactly what that run did. */
-export function withoutAnswerNotes(completion: Completion): Completion {
-  const { notes, ...plain } = completion;
-  if (notes === undefined) return completion;
-  const { status: _status, declined: _declined, otherFields: _otherFields, ...older } = notes;
-  return Object.keys(older).length === 0 ? plain : { ...completion, notes: older };
-}
+export const wasHookDeclined = (call: Fault, outcome: HookOutcome | undefined): boolean =>
+  outcome?.declined === true || oldWords.declinedHook.test(call.what);
 
 function statusIn(completion: Completion, pattern: RegExp): number | undefined {
   const match = pattern.exec(errorOf(completion));

@@ -33,7 +33,7 @@ export function callsOf(history: History, hook: string): HookCall[] {
       const own = notesByNode.get(call.nodes[0] as NodeId) ?? [];
       const end = own[countWhile(own, ({ at }) => at <= call.from)];
       const ending = end?.data as HookOutcome | undefined;
-      return { ...call, outcome: ending?.type ?? 'info', wasDeclined: wasHookDeclined(history, call, ending) };
+      return { ...call, outcome: ending?.type ?? 'info', wasDeclined: wasHookDeclined(call, ending) };
     });
 }
 

@@ -8,8 +8,8 @@ const overloadNote = 'overload';
 type Overload = { readonly promise: string; readonly unlimited: number };
 
 /** @param unlimited the least that this run measures if the service has no such limit */
-export function noteOverload({ note, isVaried }: StepControls, promise: string, unlimited: number): void {
-  if (isVaried) note(overloadNote, { promise, unlimited } satisfies Overload);
+export function noteOverload({ note }: StepControls, promise: string, unlimited: number): void {
+  note(overloadNote, { promise, unlimited } satisfies Overload);
 }
 
 /** For `Limit.isReached`: the steps have tried to exceed the value. */

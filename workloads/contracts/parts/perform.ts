@@ -14,7 +14,7 @@ import { placeOf, store, toJson } from '#harness/service/json';
 import { preview } from '#harness/service/mistakes';
 import { describeThrown, isProgrammingError } from '#harness/service/thrown';
 import type { ContractCall } from './client.ts';
-import { declined, withoutAnswerNotes } from './completions.ts';
+import { declined } from './completions.ts';
 import type { Call, FunctionRule, Plan } from './definition.ts';
 import { askProgram, type ProgramFunction } from './sessions/program.ts';
 import type { InSession } from './sessions/sessions.ts';
@@ -72,10 +72,8 @@ export function clientsOf(
     (adapt: Plan['adapt'] = (call) => call): ClientFactory =>
     (connection) => {
       const call = adapt(callOver(connection), connection);
-      const recorded = (completion: Completion): Completion =>
-        connection.notesAnswers ? completion : withoutAnswerNotes(completion);
       return {
-        invoke: (invocation, done) => call(invocation).then((completion) => done(recorded(completion))),
+        invoke: (invocation, done) => call(invocation).then(done),
         close() {},
       };
     };

@@ -1,17 +1,14 @@
 /** Reports whether a service worked again at the end of a scenario, and says when it may refuse to. */
 
 import { damagedNodes } from '#harness/core/measure/deaths';
-import { formatCount, formatDuration } from '#harness/core/measure/format';
+import { formatCount } from '#harness/core/measure/format';
 import { recoveryAnomalies } from '#harness/core/measure/no-recovery';
-import { hasErrorKind } from '#harness/core/measure/outcomes';
-import { milliseconds } from '#harness/core/model/define';
-import { runsWith } from '#harness/core/model/revision';
 import { type RecoveryOutcome, recoveryNote } from '#harness/core/model/steps';
 import type { History, NodeId } from '#harness/core/model/types';
-import { type Anomaly, abstained, type Checker, invalid, measured, unknown, valid } from '#harness/core/model/verdict';
+import { abstained, type Checker, invalid, measured, unknown, valid } from '#harness/core/model/verdict';
 import { longOutage } from '#workloads/search/long-outage';
 import { settling } from '#workloads/search/unsettled';
-import { endOf, errorOf, hasExited, injected, isOk } from './history.ts';
+import { injected, isOk } from './history.ts';
 import { noiseOf, notesOf } from './limits.ts';
 import { withoutToleratedDamage } from './minority.ts';
 import { finalExitsOf } from './restarts.ts';
@@ -25,13 +22,10 @@ export function unrepairedNodes(history: History, promises: object): readonly No
   return [...new Set([...damagedNodes(withoutToleratedDamage(history, promises)), ...torn])];
 }
 
-export const recovered = (mayRefuse: (history: History) => readonly NodeId[]): Checker => ({
+export const recovered: Checker = {
   name,
   check(history) {
     const anomalies = recoveryAnomalies(history);
-    if (!runsWith('recoveryPhase', history.header) && mayRefuse(history).length === 0) {
-      anomalies.push(...failedRestart(history));
-    }
     if (anomalies[0] !== undefined) return invalid(name, anomalies, anomalies[0].because);
     const [outcome] = notesOf<RecoveryOutcome>(history, recoveryNote);
     if (outcome === undefined) return abstained(name, 'the run had no recovery phase');
@@ -42,37 +36,10 @@ export const recovered = (mayRefuse: (history: History) => readonly NodeId[]): C
     if (requests.length === 0) return abstained(name, 'the recovery phase sent no request');
     return valid(name, `requests that succeeded in the recovery phase: ${formatCount(requests.filter(isOk).length)}`);
   },
-});
+};
 
 /** Times the outages between the faults of a search. A node that has exited for good, or may refuse, is left to the recovery phase. */
 export const servesAfterRounds = (mayRefuse: (history: History) => readonly NodeId[]): Checker =>
   longOutage({ noiseOf, isExcepted: (history) => mayRefuse(history).length > 0 || finalExitsOf(history).length > 0 });
 
 export const settlesAfterRounds: Checker = settling(noiseOf);
-
-/** With more noise than this, a timeout proves nothing. */
-const busyHost = milliseconds(500);
-
-/** A history of 0.9.0 has no recovery phase. It ends with the attempts that its steps made after the last restart. */
-function failedRestart(history: History): Anomaly[] {
-  const { operations, header } = history;
-  const restart = injected(history, 'kill', 'power', 'torn-write', 'bit-flip', 'cut-short').at(-1);
-  const last = operations.findLast(({ returnedAt }) => returnedAt !== undefined);
-  if (restart === undefined || last === undefined || last.calledAt < restart.until) return [];
-  const attempts = operations.filter(
-    ({ action, key, calledAt }) => action === last.action && key === last.key && calledAt >= restart.until,
-  );
-  if (attempts.some(isOk)) return [];
-  const anomaly = { name: 'no-recovery', operations: [last.index], at: endOf(last) };
-  if (header.nodes.every((node) => hasExited(history, node))) {
-    return [
-      { ...anomaly, because: `No recovery: the service exited when it was started after \`${restart.nemesis}\`.` },
-    ];
-  }
-  const waited = last.calledAt - (attempts[0] ?? last).calledAt;
-  const isBusy = noiseOf(history, { from: restart.until, to: endOf(last) }) > busyHost;
-  if (waited < (header.load?.recoverWithin ?? Number.POSITIVE_INFINITY)) return [];
-  if (isBusy && hasErrorKind(last.completion, 'timeout')) return [];
-  const because = `No recovery: \`${last.action}\` kept failing for ${formatDuration(waited)} after \`${restart.nemesis}\` (${errorOf(last.completion)}).`;
-  return [{ ...anomaly, because }];
-}

@@ -2,9 +2,8 @@
 
 import { isRestarted, lastChangeOf } from '#harness/core/measure/deaths';
 import { milliseconds, seconds } from '#harness/core/model/define';
-import { runsWith } from '#harness/core/model/revision';
 import type { StepControls } from '#harness/core/model/steps';
-import type { Evidence, History, Invocation, Nanos, NodeEvent, NodeId, Operation } from '#harness/core/model/types';
+import type { History, Invocation, Nanos, NodeEvent, NodeId, Operation } from '#harness/core/model/types';
 import type { ContractService } from '#harness/service/contracts/contract';
 import { hasExited, injected, isOk } from './history.ts';
 
@@ -59,12 +58,7 @@ export function proveTornWrites({ soFar, giveUp }: StepControls): string {
   return `${torn} of ${cuts} power cuts tore a write`;
 }
 
-/** Older runs say it only in words. Matches `2 torn` and `512 of 4,096 bytes`, but not `0 torn`. */
-const oldWordsForTorn = /\b[1-9][\d,]* (torn|of [\d,]+ bytes)\b/;
-
 /** A power cut also takes effect if everything was synced. Only its evidence says whether it left a part of a write. */
 export function countTornWrites(history: History): number {
-  const isTorn = ({ torn, how }: Evidence): boolean =>
-    runsWith('tornEvidence', history.header) ? torn === true : oldWordsForTorn.test(how);
-  return injected(history, 'power', 'torn-write').filter(({ struck }) => struck.some(isTorn)).length;
+  return injected(history, 'power', 'torn-write').filter(({ struck }) => struck.some(({ torn }) => torn)).length;
 }

@@ -1,13 +1,8 @@
 /** The pattern of generated histories. A script finds the bug that its author had in mind, and this looks for the others. */
 
 import { seconds } from '#harness/core/model/define';
-import { runsWith } from '#harness/core/model/revision';
-import type { StepControls } from '#harness/core/model/steps';
 import { defined } from '#harness/core/util/defined';
 import { nemesesOfSearch } from '../../search/faults.ts';
-import type { Generation } from '../../search/generation.ts';
-import { runSearch } from '../../search/search.ts';
-import { replayOldRun } from '../old-runs/episodes.ts';
 import type { PatternDefinition, Plan, ScenarioDefinition } from './definition.ts';
 
 export type CheckablePattern<Promises> = Exclude<PatternDefinition<Promises>, { readonly notCheckable: string }>;
@@ -24,7 +19,7 @@ export const generatedHistories = {
   },
 };
 
-/** @param scenario its steps call `generate` */
+/** @param scenario its steps call `runSearch` */
 export const generatedPattern = <Promises>(
   mechanism: string,
   scenario: ScenarioDefinition<Promises>,
@@ -45,9 +40,3 @@ export const generatedPattern = <Promises>(
     },
   ],
 });
-
-/** The steps of a generated history. Resolves with what it contained. */
-export const generate = (controls: StepControls, generation: Generation): Promise<string> =>
-  hasStoredRounds(controls) ? runSearch(controls, generation) : replayOldRun(controls, generation);
-
-export const hasStoredRounds = ({ soFar }: StepControls): boolean => runsWith('storedRounds', soFar().header);

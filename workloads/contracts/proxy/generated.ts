@@ -45,8 +45,8 @@ function sequences({ promises, service }: Given<Promises>): Sequences<Move> {
     timingAnomalies: ['dead-backend', 'health-flapping', 'slow-recovery', 'late-answer', 'overloaded-backend'],
     timeoutAnomalies: ['lost-affinity', 'unbalanced-load'],
     nemeses: ['dependency'],
-    moveMix: moveMixOf(['call'], (random, drawsSituations) => ({
-      ...random.pick(faultsWith(drawsSituations ? drawServerError(random) : undefined)),
+    moveMix: moveMixOf(['call'], (random) => ({
+      ...random.pick(faultsWith(drawServerError(random))),
       lasts: random.pick(faultLengths) * removalTime(promises),
     })),
     describe: describeMove,

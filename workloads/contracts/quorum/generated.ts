@@ -7,11 +7,11 @@ import { turnsOn } from '../../search/draws.ts';
 import { type FaultChoice, nemesesOfReplicas, onEach, survivedCrashes } from '../../search/faults.ts';
 import type { Generation, Replicas } from '../../search/generation.ts';
 import { clientsFor, newestKey, nodeOfClient } from '../../search/load.ts';
+import { runSearch } from '../../search/search.ts';
 import { hooksByName } from '../parts/hooks.ts';
 import { nemesesOfDamage, promisedDamages, unpromisedDamages } from '../parts/minority.ts';
 import { membershipHooks } from '../parts/replicas/membership.ts';
 import { createKeyPicker, randomKey } from '../parts/rows/key-names.ts';
-import { generate } from '../parts/search.ts';
 import { largest } from './scenarios/scripts.ts';
 import { clockTolerance, converge, readsOfUpdates, repairHooks, type Store, scenario } from './scenarios/store.ts';
 
@@ -37,9 +37,9 @@ export const generated = scenario({
   steps(store) {
     const { promises, has, faultRandom: random, now, soFar } = store;
     let verifiedAt = 0;
-    return generate(store, {
+    return runSearch(store, {
       operate: createLoad(store),
-      clients: clientsFor(store, store.clientNodes),
+      clients: clientsFor(store.clientNodes),
       rate: 80,
       reactsWithin: promises.availableWithin ?? seconds(2),
       faults: faultChoices(store),

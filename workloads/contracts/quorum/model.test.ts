@@ -68,7 +68,7 @@ it('on containers, counts a partition only while it is in place', () => {
   const events = [100, 200].map((at) => note('n1', inPlaceNote, ['n1'], at));
   const writing = (at: number) =>
     check({
-      header: { world: 'docker', revision: 1 },
+      header: { world: 'docker' },
       events,
       faults: [cutOff('n1', 0, 300)],
       operations: [writeAt(at, 1)],

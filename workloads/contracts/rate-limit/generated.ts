@@ -13,7 +13,6 @@ import { cancelingWith, lateCancellation, mayBeCanceled, withCancellations } fro
 import { type Player, type Sequences, usualLanes } from '../parts/sequences/definition.ts';
 import { type MoveMix, someOf } from '../parts/sequences/draw.ts';
 import { sequencesPattern } from '../parts/sequences/pattern.ts';
-import { drawsSituations } from '../parts/sequences/rounds.ts';
 import { decisionsIn, model } from './model.ts';
 import type { Promises } from './options.ts';
 import { boundsOf } from './rules/bounds.ts';
@@ -69,7 +68,7 @@ function sequences(given: Given<Promises>): Sequences<Move> {
     },
     async prepare(controls) {
       const limiter = await prepareLimiter(controls, given);
-      if (has('requestAndCancel') && drawsSituations(controls)) {
+      if (has('requestAndCancel')) {
         await tryDecision(controls, { action: 'request', key: 'first', input: lateCancellation(given.timeout) });
       }
       await limiter.exhaust('first');
@@ -88,7 +87,7 @@ function sequences(given: Given<Promises>): Sequences<Move> {
           if (errors.length > maxErrorShare * operations.length)
             controls.giveUp(`${decisionsIn(history)}, but ${failed}`);
           const unanswered = errors.filter(({ completion }) => hasErrorKind(completion, 'timeout'));
-          if (unanswered.length > 0 && drawsSituations(controls))
+          if (unanswered.length > 0)
             controls.note(
               untestedNote,
               `${counted(unanswered.length, 'request')} got no answer, although there was no fault`,
@@ -124,7 +123,7 @@ function playerOf(limiter: Limiter, key: string): Player<Move> {
   const { send, volley, flood } = limiter;
   async function exhaust(node: NodeId): Promise<readonly Operation[]> {
     // One request is enough for a user who is already over the limit.
-    const probe = drawsSituations(limiter) ? await volley(key, 1, [node]) : [];
+    const probe = await volley(key, 1, [node]);
     if (probe.some(isRejected)) return probe;
     return [...probe, ...(await flood(key, [node]))];
   }

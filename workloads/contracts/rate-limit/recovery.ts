@@ -7,7 +7,6 @@ import { groupBy, groupsOf } from '#harness/core/util/groups';
 import { maxOf } from '../../lib/sorted.ts';
 import type { Given } from '../parts/definition.ts';
 import { transitMargin } from '../parts/limits.ts';
-import { drawsSituations } from '../parts/sequences/rounds.ts';
 import type { Promises } from './options.ts';
 import { boundsOf } from './rules/bounds.ts';
 import { isAdmitted, ownerOf } from './rules/counters.ts';
@@ -19,7 +18,7 @@ const maxUsers = 100;
 export async function recover(controls: RecoveryControls, given: Given<Promises>): Promise<void> {
   const { soFar, sleep, mustServe } = controls;
   const { promises } = given;
-  const queueTime = drawsSituations(controls) ? queueTimeOf(soFar(), promises) : 0;
+  const queueTime = queueTimeOf(soFar(), promises);
   if (queueTime > 0) {
     if (!waitsForRefill(controls, given)) controls.giveUp('requests may still wait in a queue of the limiter');
     await sleep(queueTime);
@@ -27,7 +26,7 @@ export async function recover(controls: RecoveryControls, given: Given<Promises>
   const admitted = soFar().operations.filter(isAdmitted);
   const limits = groupsOf(admitted, ({ node, key }) => (promises.scope === 'user' ? `${node} ${key}` : node));
   const uses = groupBy(soFar().operations, ({ key }) => key);
-  const hadCrowd = drawsSituations(controls) && limits.length > maxUsers;
+  const hadCrowd = limits.length > maxUsers;
   for (const [{ node, key = '' }] of limits) {
     if (hadCrowd && uses.get(key)?.length === 1) continue;
     const request = (): Invocation => ({ action: 'request', key, node, input: null });

@@ -9,10 +9,10 @@ import { turnsOn } from '../../search/draws.ts';
 import { aimedAt, type FaultChoice, nemesesOfReplicas, onEach } from '../../search/faults.ts';
 import type { Generation, Replicas } from '../../search/generation.ts';
 import { clientsFor, newestKey, nodeOfClient } from '../../search/load.ts';
+import { runSearch } from '../../search/search.ts';
 import { createKeyPicker } from '../parts/rows/key-names.ts';
 import { keysWrittenSince } from '../parts/rows/rows.ts';
 import { retryInterval } from '../parts/rows/waits.ts';
-import { generate } from '../parts/search.ts';
 import { canReadCopies, type Promises } from './options.ts';
 import { backoffOf } from './rules/catch-up.ts';
 import { firstClaimsOf } from './rules/primaries.ts';
@@ -48,9 +48,9 @@ export const generated = scenario({
     const routing: Routing = { primary, former: undefined, isHeld: false, inFlight: 0 };
     let verifiedAt = 0;
     const replicas = replicasOf(set, routing);
-    return generate(set, {
+    return runSearch(set, {
       operate: createLoad(set, routing),
-      clients: clientsFor(set, set.members),
+      clients: clientsFor(set.members),
       rate: 80,
       reactsWithin: seconds(1),
       faults: faultChoices(set, routing),

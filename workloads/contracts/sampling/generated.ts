@@ -49,10 +49,10 @@ function sequences(given: Given<Promises>): Sequences<Series> {
     timingAnomalies: [],
     adapt: accepting202('emit'),
     shows: ['share', 'size'],
-    moveMix(random, drawsSituations) {
+    moveMix(random) {
       const nodes = someOf(random, service.clientNodes);
       // A reservoir is checked by its size, for which each event must be left to chance.
-      const addsTraces = drawsSituations && promises.share !== undefined && random.chance(traceShare);
+      const addsTraces = promises.share !== undefined && random.chance(traceShare);
       const chosen = someOf(random, addsTraces ? traceKinds : kinds);
       return () => ({ node: random.pick(nodes), kind: random.pick(chosen) });
     },

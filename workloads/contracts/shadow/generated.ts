@@ -41,9 +41,9 @@ function sequences({ promises }: Given<Promises>): Sequences<Move> {
     count: most.calls,
     timingAnomalies: ['late-answer', 'too-many-copies', 'wrong-share', 'production-affected'],
     nemeses: ['dependency'],
-    moveMix: moveMixOf(['call'], (random, drawsSituations) => {
-      const status = drawsSituations ? drawServerError(random) : undefined;
-      const delay = drawsSituations ? drawDelay(random, slowAnswer) : slowAnswer;
+    moveMix: moveMixOf(['call'], (random) => {
+      const status = drawServerError(random);
+      const delay = drawDelay(random, slowAnswer);
       return {
         ...random.pick(faultsWith(status, delay / milliseconds(1))),
         lasts: random.pick([0.2, 0.7, 1.5]) * time,

@@ -1,6 +1,5 @@
 /** Keeps a long history within the opening balances. A service may refuse to overdraw an account, and that is no outage. */
 
-import { runsWith } from '#harness/core/model/revision';
 import type { History } from '#harness/core/model/types';
 import { successesOf } from '../parts/history.ts';
 import type { Transfer } from './options.ts';
@@ -22,7 +21,7 @@ export interface Funds {
 export function fundsOf(history: History): Funds {
   const [opening] = successesOf(history, 'read');
   function limitOf(account: string): number {
-    if (opening === undefined || !runsWith('limitedFunds', history.header)) return Infinity;
+    if (opening === undefined) return Infinity;
     const balance = balanceOf(opening, account);
     return balance >= requiredBalance ? balance - reserve : Infinity;
   }

@@ -4,9 +4,9 @@ import { milliseconds } from '#harness/core/model/define';
 import type { Invocation } from '#harness/core/model/types';
 import { turnsOn } from '../../search/draws.ts';
 import { onEach, survivedCrashes } from '../../search/faults.ts';
+import { runSearch } from '../../search/search.ts';
 import { hooksByName, randomHook } from '../parts/hooks.ts';
 import { killingEachTier } from '../parts/pipeline.ts';
-import { generate } from '../parts/search.ts';
 import { fundsOf } from './funds.ts';
 import type { Transfer } from './options.ts';
 import { payees } from './rules/comparisons.ts';
@@ -38,7 +38,7 @@ export const generated = scenario({
       funds.spend(transfer.input as Transfer);
       return transfer;
     }
-    const proof = await generate(bank, {
+    const proof = await runSearch(bank, {
       operate: () => bank.send({ ...next(), node: random.pick(clientNodes) }),
       isExhausted: () => funds.payers().length === 0,
       rate: 100,

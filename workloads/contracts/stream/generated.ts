@@ -1,9 +1,9 @@
 import { seconds } from '#harness/core/model/define';
 import { turnsOn } from '../../search/draws.ts';
 import { survivedCrashes } from '../../search/faults.ts';
+import { runSearch } from '../../search/search.ts';
 import { hooksByName, randomHook } from '../parts/hooks.ts';
 import { eventRateOf, pipelineFaults, pipelineNemeses } from '../parts/pipeline.ts';
-import { generate } from '../parts/search.ts';
 import { collect, emitOne } from './scenarios/job.ts';
 import { checkpointWait, scenario } from './scenarios/scenario.ts';
 
@@ -22,7 +22,7 @@ export const generated = scenario({
     const hasHotKey = turnsOn(random);
     const longestDelay = turnsOn(random) ? Math.floor(job.delay / 4) : 0;
     const crossesEdges = turnsOn(random);
-    return generate(job, {
+    return runSearch(job, {
       operate() {
         const key = hasHotKey && random.chance(shares.hotKey) ? 'k1' : random.pick(keys);
         const delay = random.chance(shares.delayed) ? random.int(0, longestDelay) : 0;

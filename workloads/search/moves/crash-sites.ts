@@ -8,7 +8,6 @@ import type { CrashSite, SiteWatch } from '#harness/core/faults/crash-sites';
 import { isOk } from '#harness/core/measure/outcomes';
 import type { Interval } from '#harness/core/measure/phases';
 import { milliseconds, seconds } from '#harness/core/model/define';
-import { runsWith } from '#harness/core/model/revision';
 import type { InjectedFault, StepControls } from '#harness/core/model/steps';
 import type { JsonObject, NodeId, Tried } from '#harness/core/model/types';
 import { assert } from '#harness/core/util/errors';
@@ -94,8 +93,8 @@ export function hasCrashSites(controls: StepControls, crashes: Crashes): boolean
   return !isMechanism && nemesesOf(controls, crashes).length > 0;
 }
 
-export const describeNoFiles = ({ cluster }: StepControls): string =>
-  `no node was seen to change a file ${cluster.world === 'sim' && !cluster.syncDisks ? 'through `node:fs`' : 'in a `dataFolder`'}`;
+export const describeNoFiles = ({ cluster, soFar }: StepControls): string =>
+  `no node was seen to change a file ${cluster.world === 'sim' && soFar().header.linux === undefined ? 'through `node:fs`' : 'in a `dataFolder`'}`;
 
 /** Why no crash site can be tried now, as a clause. */
 export function whyNoCrashSite(controls: StepControls, search: SiteSearch): string | undefined {
@@ -105,9 +104,7 @@ export function whyNoCrashSite(controls: StepControls, search: SiteSearch): stri
 
 function nemesesOf(controls: StepControls, crashes: Crashes): string[] {
   const survived = crashes.nemeses();
-  const mayCutPower = runsWith('powerAtSites', controls.soFar().header) || !mustNotTear(controls, crashes);
-  const wanted = mayCutPower ? ['kill', 'power'] : ['kill'];
-  return wanted.filter((nemesis) => survived.includes(nemesis) && canInject(controls, nemesis));
+  return ['kill', 'power'].filter((nemesis) => survived.includes(nemesis) && canInject(controls, nemesis));
 }
 
 /** A simulated power cut tears unsynced writes, and just before a sync there always are some. */
@@ -268,14 +265,14 @@ async function observe(round: CrashRound, phase: Phase): Promise<undefined> {
 }
 
 /** A crash before the file is created or removed leaves no empty one. */
-function isOfEmptyPidFile({ name, call }: CrashSite, { soFar }: StepControls): boolean {
-  const mayBeEmpty = call === 'write' || call === 'sync' || !runsWith('narrowExemptions', soFar().header);
+function isOfEmptyPidFile({ name, call }: CrashSite): boolean {
+  const mayBeEmpty = call === 'write' || call === 'sync';
   return mayBeEmpty && /\.pid( |$)/.test(name);
 }
 
 async function collectSites({ search, controls, watch }: CrashRound, phase: Phase): Promise<void> {
   const { sites, lateStarts } = await watch.report();
-  const spared = search.crashes.sparesPidFiles ? sites.filter((site) => isOfEmptyPidFile(site, controls)) : [];
+  const spared = search.crashes.sparesPidFiles ? sites.filter((site) => isOfEmptyPidFile(site)) : [];
   for (const { name } of spared) {
     if (!search.spared.has(name)) controls.note(exemptionNote, 'pid-file');
     search.spared.add(name);

@@ -6,7 +6,6 @@
 import { exemptionNote } from '#harness/core/exemptions/exemptions';
 import { injectedFaults } from '#harness/core/measure/phases';
 import { seconds } from '#harness/core/model/define';
-import { runsWith } from '#harness/core/model/revision';
 import { hookFault } from '#harness/core/model/steps';
 import type { History, Nanos, NodeId } from '#harness/core/model/types';
 import { stepNote } from '#harness/core/search/round';
@@ -52,17 +51,14 @@ export async function endBackoff(search: PlayState, nodes: readonly NodeId[], li
 }
 
 function mayBackOff({ soFar, now }: PlayState, limit: Nanos): boolean {
-  const history = soFar();
-  if (runsWith('narrowExemptions', history.header)) return endOfBackoff(history) - now() > toleratedShare * limit;
-  const first = injectedFaults(history).find(({ nemesis }) => nemesis !== hookFault && nemesis !== 'slow');
-  return first !== undefined && now() - first.from >= seconds(15);
+  return endOfBackoff(soFar()) - now() > toleratedShare * limit;
 }
 
 /** Waits for work that needs all nodes, and ends their backoff if that takes a while. */
 export async function despiteBackoff(search: PlayState, work: Promise<void>): Promise<void> {
   const { header } = search.soFar();
   const limit = header.load?.recoverWithin ?? 0;
-  if (!runsWith('narrowExemptions', header) || limit === 0 || search.cluster.nodes.length === 1) return work;
+  if (limit === 0 || search.cluster.nodes.length === 1) return work;
   const isDone = await Promise.race([work.then(() => true), search.sleep(limit / 10).then(() => false)]);
   await Promise.all([work, isDone || endBackoff(search, search.cluster.nodes, limit)]);
 }

@@ -1,7 +1,6 @@
 /** A group of three with a leader, as the player sees it. Its time passes only in `sleep`. */
 import { historyOf } from '#checkers/lib/history.fixture';
 import { seconds } from '#harness/core/model/define';
-import { currentRevision } from '#harness/core/model/revision';
 import {
   type Json,
   type Nanos,
@@ -91,7 +90,7 @@ export function fakeGroup(flaws: Flaws = {}): FakeGroup {
   const { header, ...empty } = historyOf({});
   const history = {
     ...empty,
-    header: { ...header, revision: currentRevision, load: { recoverWithin: seconds(60) } },
+    header: { ...header, load: { recoverWithin: seconds(60) } },
     events: notes,
   };
   const search = {

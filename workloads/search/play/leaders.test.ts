@@ -1,16 +1,15 @@
 import { expect, test } from 'vitest';
 import { historyOf } from '#checkers/lib/history.fixture';
-import { currentRevision } from '#harness/core/model/revision';
 import type { StepControls } from '#harness/core/model/steps';
 import { followLeaders } from './leaders.ts';
 
 /** n1 has led term 2. Returns what the history gains while a step waits for n2, which claims this term. */
-async function recordedFor(term: number, revision = currentRevision): Promise<unknown[]> {
+async function recordedFor(term: number): Promise<unknown[]> {
   const observations = [{ at: 0, node: 'n1', state: {}, metrics: {}, leads: { term: 2 } }];
   const recorded: unknown[] = [];
   const leaders = followLeaders({
     cluster: { inspect: async () => ({ leads: { term } }) },
-    soFar: () => historyOf({ observations, header: { revision } }),
+    soFar: () => historyOf({ observations }),
     now: () => 0,
     sleep: () => new Promise(() => {}),
     observe: (node: string, state: object) => recorded.push({ node, ...state }),
@@ -25,6 +24,6 @@ test('a new leader that a step has waited for is in the history, where a second 
   expect(await recordedFor(3)).toEqual(Array(2).fill({ node: 'n2', leads: { term: 3 } }));
 });
 
-test('a term that lags behind is not, and neither is any in an older run', async () => {
-  expect([await recordedFor(2), await recordedFor(3, 4)]).toEqual([[], []]);
+test('a term that lags behind is not', async () => {
+  expect(await recordedFor(2)).toEqual([]);
 });

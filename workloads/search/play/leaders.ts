@@ -2,7 +2,6 @@
 
 import type { Inspection } from '#harness/core/faults/cluster';
 import { milliseconds } from '#harness/core/model/define';
-import { runsWith } from '#harness/core/model/revision';
 import type { StepControls } from '#harness/core/model/steps';
 import type { History, Nanos, NodeId } from '#harness/core/model/types';
 
@@ -70,7 +69,7 @@ export function followLeaders({ cluster, soFar, now, sleep, observe }: StepContr
     asking.add(node);
     const inspection = await inspect(node);
     catchUp();
-    if (inspection !== undefined && runsWith('awaitedLeaders', soFar().header)) await recordIfNew(node, inspection);
+    if (inspection !== undefined) await recordIfNew(node, inspection);
     asking.delete(node);
     learn(node, inspection?.leads, now());
     waiting?.wake();

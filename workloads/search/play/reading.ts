@@ -2,7 +2,6 @@
 
 import { isOk } from '#harness/core/measure/outcomes';
 import { milliseconds } from '#harness/core/model/define';
-import { runsWith } from '#harness/core/model/revision';
 import type { Nanos, NodeId } from '#harness/core/model/types';
 import { groupsOf } from '#harness/core/util/groups';
 import { calledIn } from '../../lib/timeline.ts';
@@ -45,7 +44,7 @@ async function readAfterBackoff(
   nodes: readonly NodeId[],
   start: Nanos,
 ): Promise<NodeId[]> {
-  if (nodes.length === 0 || !runsWith('auditsAfterBackoff', search.soFar().header)) return [];
+  if (nodes.length === 0) return [];
   const mayHaveBackedOff = await awaitEndOfBackoff(search, start);
   if (!mayHaveBackedOff) return [];
   // An audit alone proves nothing if no key has changed since the last one.

@@ -16,12 +16,11 @@ test.each([
   expect(contentOf(message({ 'content-encoding': coding }), bytes)).toMatchObject({ text, body: { order: 1 } });
 });
 
-test('a repeated field keeps all its values, except in the replay of an earlier revision', () => {
+test('a repeated field keeps all its values', () => {
   const fields = 'to=ann&from=me&to=ben';
   const form = message({ 'content-type': 'application/x-www-form-urlencoded' }, `/?${fields}`);
   expect(contentOf(form, Buffer.from(fields))).toMatchObject({
     body: { to: ['ann', 'ben'], from: 'me' },
     query: { to: 'ann,ben', from: 'me' },
   });
-  expect(contentOf(form, Buffer.from(fields), false).body).toEqual({ to: 'ben', from: 'me' });
 });

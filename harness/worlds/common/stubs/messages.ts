@@ -8,16 +8,13 @@ import { decodedBody } from '../content-encoding.ts';
 
 const maxDecodedBytes = 100e6;
 
-/** @param isWhole false for a revision before `wholeStubRequests` */
 export function contentOf(
   { method = '', url = '', headers }: IncomingMessage,
   bytes: Buffer,
-  isWhole = true,
 ): Omit<StubRequest, 'id' | 'from' | 'route' | 'params'> {
   const [path = '', query = ''] = url.split(/\?(.*)/);
-  const decoded = isWhole ? decodedBody(bytes, headers['content-encoding'], maxDecodedBytes) : undefined;
+  const decoded = decodedBody(bytes, headers['content-encoding'], maxDecodedBytes);
   const text = (decoded ?? bytes).toString();
-  const fieldsOf = isWhole ? allFieldsOf : lastFieldsOf;
   return {
     method,
     path,
@@ -32,14 +29,12 @@ const withCommas = (fields: object): Record<string, string> =>
   Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, String(value)]));
 
 /** A field that is repeated becomes a list. */
-function allFieldsOf(text: string): JsonObject {
+function fieldsOf(text: string): JsonObject {
   const fields = [...groupBy(new URLSearchParams(text), ([name]) => name)];
   return Object.fromEntries(
     fields.map(([name, same]) => [name, same.length > 1 ? same.map(([, value]) => value) : same[0][1]]),
   );
 }
-
-const lastFieldsOf = (text: string): JsonObject => Object.fromEntries(new URLSearchParams(text));
 
 /** As in the responses to actions, an integer that a number would round becomes a string of digits. */
 function jsonOf(text: string): JsonObject | undefined {

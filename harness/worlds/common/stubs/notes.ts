@@ -6,7 +6,6 @@ import {
   type StubArrival,
   type StubOutcome,
 } from '#harness/core/measure/stub-traffic';
-import { runsWith } from '#harness/core/model/revision';
 import { type ResolvedStub, type StubRequest, stubNotes } from '#harness/core/model/stack/stub';
 import { type Json, unknownNode } from '#harness/core/model/types';
 import { defined } from '#harness/core/util/defined';
@@ -24,9 +23,8 @@ const usualLimits = { requests: 20_000, totalLength: 16_000_000 };
 const contractLimits = { requests: 1_000_000, totalLength: 256_000_000 };
 
 export function createStubNotes({ recorder, laterNemeses, now, mask }: StubServerOptions): StubNotes {
-  const isDetailed = runsWith('stubDetails', recorder.header);
-  const longestText = laterNemeses === undefined ? longestStubText : longestContractText(recorder.header);
-  const limits = isDetailed && laterNemeses !== undefined ? contractLimits : usualLimits;
+  const longestText = laterNemeses === undefined ? longestStubText : longestContractText;
+  const limits = laterNemeses === undefined ? usualLimits : contractLimits;
   let isRecording =
     laterNemeses !== undefined || recorder.header.schedule.some(({ nemesis }) => nemesis === 'dependency');
   let [requests, length] = [0, 0];
@@ -61,11 +59,9 @@ export function createStubNotes({ recorder, laterNemeses, now, mask }: StubServe
         path,
         text,
         ...defined({ key: keys.get(key ?? '') }),
-        ...(isDetailed && {
-          headers: Object.keys(request.headers).join(' '),
-          failure: failure ?? 'none',
-          ...defined({ retryAfter }),
-        }),
+        headers: Object.keys(request.headers).join(' '),
+        failure: failure ?? 'none',
+        ...defined({ retryAfter }),
       };
       requests++;
       // A truncated string keeps the whole one alive.

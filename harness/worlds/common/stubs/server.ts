@@ -7,7 +7,6 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { Duplex } from 'node:stream';
 import { type Cluster, stubFaults } from '#harness/core/faults/cluster';
 import { truncate } from '#harness/core/measure/format';
-import { runsWith } from '#harness/core/model/revision';
 import type { SystemContainer } from '#harness/core/model/stack/container';
 import { type ResolvedStub, type StubResponse, type Stubs, unknownHostNote } from '#harness/core/model/stack/stub';
 import type { Nanos, NodeId } from '#harness/core/model/types';
@@ -117,7 +116,7 @@ export function createStubServer(options: StubServerOptions): StubServer {
     const hit = await pass('request', requestBytes(message, bytes));
     if (hit === 'reset') return;
     const refusal = stubFaults.some((fault) => fault === hit) ? injectedError(Number(hit?.slice(-3))) : undefined;
-    const content = contentOf(message, bytes, runsWith('wholeStubRequests', recorder.header));
+    const content = contentOf(message, bytes);
     const reply = await exchange(flow, content, gone, refusal);
     if (reply === undefined) {
       drop();

@@ -1,11 +1,8 @@
 /** Which faults a cluster supports and how, or why not, given the host, the run and the target. */
 
-import { lineageOf } from '#harness/core/codec/header';
 import type { Capability, Nemesis } from '#harness/core/faults/cluster';
 import { membershipMethod } from '#harness/core/faults/membership';
-import { runsWith } from '#harness/core/model/revision';
 import { hasNodeCode, isSystem } from '#harness/core/model/target-kinds';
-import type { HistoryHeader } from '#harness/core/model/types';
 import type { WorldOptions } from '#harness/core/model/world';
 import { diskFaultKinds, diskFaults } from '../agent/disk/disk-faults.ts';
 import type { Ability } from '../agent/protocol.ts';
@@ -78,10 +75,7 @@ export function capabilitiesOf(parts: ClusterParts) {
 }
 
 /** Why this cluster does not support a fault that the host may support. */
-function whyUnsupported({ target, disks, recorder }: ClusterParts, name: Capability): string | undefined {
-  if (name === 'crash-point' && predatesCrashPoints(target, recorder.header)) {
-    return 'the release that stored this run had no crash points on containers';
-  }
+function whyUnsupported({ target, disks }: ClusterParts, name: Capability): string | undefined {
   const needsDisk = dedicatedDiskFaults.includes(name);
   if (needsDisk && !disks) return 'this run was started without dedicated disks';
   // The kernel refuses while a file is open for writing, and every real system keeps one open.
@@ -89,10 +83,4 @@ function whyUnsupported({ target, disks, recorder }: ClusterParts, name: Capabil
     return `${target.name} keeps files open for writing, so its file system cannot be made read-only`;
   }
   return undefined;
-}
-
-function predatesCrashPoints(target: ClusterParts['target'], header: HistoryHeader): boolean {
-  // A simulated run of a mechanism has no revision, but has always had crash points.
-  const isFromSimulator = !isSystem(target) && lineageOf(header).sourceWorld === 'sim';
-  return !isFromSimulator && !runsWith('programCrashPoints', header);
 }

@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { SiteWatch } from '#harness/core/faults/crash-sites';
 import { createRecorder } from '#harness/core/history/history';
-import { currentRevision } from '#harness/core/model/revision';
 import type { Target } from '#harness/core/model/target';
 import type { HistoryHeader } from '#harness/core/model/types';
 import { connectEngine } from '../engine/engine.ts';
@@ -40,7 +39,6 @@ beforeAll(async () => {
   const recorder = createRecorder({
     nodes: ['n1'],
     schedule: [],
-    revision: currentRevision,
   } as unknown as HistoryHeader);
   world = await createDockerWorld({
     target,

@@ -3,7 +3,6 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { NodeActivity } from '#harness/core/faults/activity';
 import { firstMalfunction } from '#harness/core/faults/malfunction';
 import { createRecorder } from '#harness/core/history/history';
-import { currentRevision } from '#harness/core/model/revision';
 import type { Target } from '#harness/core/model/target';
 import type { HistoryHeader } from '#harness/core/model/types';
 import { connectEngine } from '../engine/engine.ts';
@@ -28,7 +27,6 @@ const roles = { n1: 'node', n2: 'node' };
 const recorder = createRecorder({
   nodes: ['n1', 'n2'],
   schedule: [],
-  revision: currentRevision,
 } as unknown as HistoryHeader);
 let world: DockerWorld;
 

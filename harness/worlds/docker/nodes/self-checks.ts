@@ -1,6 +1,5 @@
 /** Brings the assertions and the sanitizers' reports of a run's containers into its history. */
 import { clientProgramId } from '#harness/core/client-program/model';
-import { runsWith } from '#harness/core/model/revision';
 import { isSystem } from '#harness/core/model/target-kinds';
 import type { WorldOptions } from '#harness/core/model/world';
 import { SelfCheckCollector } from '#harness/core/self-checks/collector';
@@ -23,7 +22,7 @@ export function createSelfChecks(
   clock: RunClock,
   mask: (text: string) => string,
 ): SelfChecks | undefined {
-  if (!isSystem(target) || !runsWith('selfChecks', recorder.header) || tracesStore) return undefined;
+  if (!isSystem(target) || tracesStore) return undefined;
   const collector = new SelfCheckCollector({
     mask,
     note(node, name, data) {

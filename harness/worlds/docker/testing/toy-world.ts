@@ -3,7 +3,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { createRecorder } from '#harness/core/history/history';
-import { currentRevision } from '#harness/core/model/revision';
 import type { Reply } from '#harness/core/model/target';
 import type { HistoryHeader, Json, NodeEvent, NodeId } from '#harness/core/model/types';
 import { createDockerWorld, type DockerOptions, type DockerWorld } from '../world.ts';
@@ -33,7 +32,6 @@ export async function createToyWorld(nodes: number, options: DockerOptions = {})
   const roles = toy.roles(nodes);
   const header: HistoryHeader = {
     pitchpole: 1,
-    revision: currentRevision,
     target: toy.name,
     world: 'docker',
     seed: 1,

@@ -19,10 +19,6 @@ export interface LinuxOptions {
   readonly healthCheck?: readonly string[] | undefined;
   /** System calls and files that the simulator lacks, and without which the program is known to work. */
   readonly ignoredGaps?: readonly string[];
-  /** Tells the program where to write its assertions. */
-  readonly readsAssertions?: boolean;
-  /** For a stored run from before `withJvmFlag`. */
-  readonly addsNoJvmFlag?: boolean;
   /** Gets a line for each system call, signal and exit. That slows the run down, but does not change it. */
   readonly logCall?: ((line: string) => void) | undefined;
   readonly codeWatch?: CodeWatch | undefined;

@@ -77,7 +77,7 @@ const exportsOf = (module: string, names: readonly string[]): Record<string, Fac
 /** A driver that is first loaded during a run may keep a timer function for later runs, so that must not belong to one process. */
 const timerGlobal = (name: string): [string, Factory] => [
   name,
-  (owner) => (owner.launch.confinesDrivers ? requireHere('node:timers') : owner.builtin('timers'))[name],
+  (owner) => (owner.launch.runsClients ? requireHere('node:timers') : owner.builtin('timers'))[name],
 ];
 
 /** Globals that have a value of their own in each process. */

@@ -43,7 +43,7 @@ export interface Launch extends Required<Pick<NodeProgramOptions, 'cwd' | 'env' 
   /** Set for a worker thread. */
   readonly thread?: Thread;
   /** Set for the clients' process: its drivers get simulated timers however they import them, and read files at once. */
-  readonly confinesDrivers?: boolean;
+  readonly runsClients?: boolean;
 }
 
 export interface Flags {

@@ -49,10 +49,10 @@ const starter = (launch: Launch) => (machine: Machine) => outsideProcess(() => n
  * simulated clock, timers, randomness and `fetch` during the events of this process. It never exits by itself, and an
  * uncaught error ends the run.
  */
-export function harnessProgram({ confinesDrivers = true } = {}): Program {
+export function harnessProgram(): Program {
   // Actions read pitchpole's own variables, as they do on containers.
   const env = { ...process.env } as Record<string, string>;
-  return programOf('the clients', starter({ ...prepareLaunch({}), env, confinesDrivers }));
+  return programOf('the clients', starter({ ...prepareLaunch({}), env, runsClients: true }));
 }
 
 function programOf(description: string, start: Program['start']): Program {

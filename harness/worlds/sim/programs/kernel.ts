@@ -17,11 +17,6 @@ export interface KernelOptions extends SimOptions {
   readonly seed: number;
   /** Receives every hashed event, to find the first that differs between two runs. It slows the run down. */
   readonly onEvent?: ((event: SimEvent) => void) | undefined;
-  /**
-   * A driver may number its requests with a counter that outlives a run, as MongoDB's does. With this, the hash has the results
-   * of the operations and the sizes of the clients' messages, but not their bytes. Default: false.
-   */
-  readonly hashesResults?: boolean;
   /** The machines have addresses from a private range, as containers do. Default: false. */
   readonly hasPrivateAddresses?: boolean;
 }
@@ -72,7 +67,7 @@ export function createKernel(options: KernelOptions, maxHosts: number): Kernel {
     loop,
     internet,
     fingerprint,
-    journal: createJournal(scheduler, fingerprint, options.onEvent, options.hashesResults !== true),
+    journal: createJournal(scheduler, fingerprint, options.onEvent),
     random,
     lineListeners: new Set(),
     fork,

@@ -1,6 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { caveatsIn } from '#harness/core/faults/caveats';
-import { currentRevision } from '#harness/core/model/revision';
 import { nodeProgram } from '../node/program.ts';
 import { writeProject } from '../node/testing/project.ts';
 import type { ProgramSettings } from './deployment.ts';
@@ -23,9 +22,9 @@ test('a Node.js program that stores too much ends the run, even if it catches ev
   await expect(writeMebibytes(9)).rejects.toThrow('api stored more than 8 MiB on its disk');
 });
 
-async function caveatsAfterUsing(mebibytes: number, settings: Partial<ProgramSettings>, revision = currentRevision) {
+async function caveatsAfterUsing(mebibytes: number, settings: Partial<ProgramSettings>) {
   const program = scripted(({ after, limits }) => after(1000 * ms, () => limits.measured(mebibytes * mebibyte, 0)));
-  const { cluster, play, history } = await startToy({ programs: { api: deployed(program, settings) }, revision });
+  const { cluster, play, history } = await startToy({ programs: { api: deployed(program, settings) } });
   await play(() => cluster.sleep(2000 * ms));
   return caveatsIn(history());
 }
@@ -41,7 +40,6 @@ test.each([
   expect(await caveatsAfterUsing(mebibytes, settings)).toEqual(expected);
 });
 
-test('too much memory ends a run, but not the replay of one from before that limit', async () => {
+test('too much memory ends a run', async () => {
   await expect(caveatsAfterUsing(3000, {})).rejects.toThrow('api used more than 2 GiB of memory');
-  expect(await caveatsAfterUsing(3000, {}, 4)).toEqual([]);
 });

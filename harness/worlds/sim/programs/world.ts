@@ -6,7 +6,6 @@
 import { describeUnsimulated } from '#harness/core/faults/malfunction';
 import { formatDuration } from '#harness/core/measure/format';
 import { seconds } from '#harness/core/model/define';
-import { runsWith } from '#harness/core/model/revision';
 import { closedAddress } from '#harness/core/model/stack/closed-address';
 import { assembledNote, type NodeId } from '#harness/core/model/types';
 import type { World, WorldOptions } from '#harness/core/model/world';
@@ -62,12 +61,10 @@ export async function createProgramWorld(
   const logs = createLogs(options, deployment, clients);
   const tasks = createTasks(options);
   const caveats = createCaveats(options, clients, logs);
-  const selfChecks = runsWith('selfChecks', recorder.header)
-    ? new SelfCheckCollector({
-        mask: logs.mask,
-        note: (node, name, data) => recorder.event({ at: clients.now(), node, kind: 'note', name, data }),
-      })
-    : undefined;
+  const selfChecks = new SelfCheckCollector({
+    mask: logs.mask,
+    note: (node, name, data) => recorder.event({ at: clients.now(), node, kind: 'note', name, data }),
+  });
   const clientProgram = connectClientProgram(options, deployment, clients, logs);
   if (clientProgram !== undefined) deployment.onClientProgram?.(clientProgram);
   const parts = { ...options, clients, logs, tasks, caveats, selfChecks, clientProgram };
@@ -136,7 +133,7 @@ export async function createProgramWorld(
     },
     hash() {
       const { operations } = recorder.soFar();
-      for (; options.hashesResults && hashed < operations.length; hashed++)
+      for (; hashed < operations.length; hashed++)
         kernel.journal.completed(clients.host, hashed, JSON.stringify(operations[hashed]?.completion));
       return kernel.fingerprint.hex();
     },
@@ -188,7 +185,7 @@ async function boot(
 }
 
 function connectionsTo(
-  { roles, secrets, recorder }: WorldOptions,
+  { roles, secrets }: WorldOptions,
   { adaptConnection = (connection) => connection }: Deployment,
   services: readonly Service[],
   { clients, logs, clientProgram }: ServiceParts,
@@ -220,7 +217,6 @@ function connectionsTo(
         const running = servicesNamed(to).filter(({ host }) => host.up());
         return running[process % running.length]?.addressOf(port) ?? closedAddress;
       },
-      trustsRefusals: !runsWith('provenRefusals', recorder.header),
       traceRequests: () => logs.requestsOf(process),
     });
 }

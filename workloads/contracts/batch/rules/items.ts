@@ -115,4 +115,4 @@ export const neighborsOf = (history: History, promises: Promises): Item[] =>
   itemsOf(history, promises).filter(({ isBad, batches }) => !isBad && batches.some(({ outcome }) => outcome === 400));
 
 export const isCutOff = (history: History, { dependency }: Promises): boolean =>
-  requestsTo(history, dependency).some(({ text }) => text.length >= longestContractText(history.header));
+  requestsTo(history, dependency).some(({ text }) => text.length >= longestContractText);

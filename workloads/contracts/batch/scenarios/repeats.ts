@@ -4,7 +4,6 @@ import { assert } from '#harness/core/util/errors';
 import type { Call } from '../../parts/definition.ts';
 import { withKey } from '../../parts/dependency/keys.ts';
 import { isOk } from '../../parts/history.ts';
-import { drawsSituations } from '../../parts/sequences/rounds.ts';
 import type { Promises } from '../options.ts';
 import { fullSizeOf, type Producer } from './producer.ts';
 
@@ -20,7 +19,7 @@ export const withRepeats =
 
 /** Submits a key twice, and returns it if the sink got it only once. */
 export async function findCachedKey(producer: Producer, { acknowledges }: Promises): Promise<string | undefined> {
-  if (!drawsSituations(producer) || acknowledges !== 'delivered') return undefined;
+  if (acknowledges !== 'delivered') return undefined;
   const [key] = producer.newKeys(1);
   assert(key !== undefined, 'a key was drawn');
   const first = await producer.send(resubmit(key));

@@ -10,7 +10,6 @@ import { degrade } from '../../parts/dependency/dependency.ts';
 import { keysOf, withKey } from '../../parts/dependency/keys.ts';
 import { successesOf } from '../../parts/history.ts';
 import { noteOverload } from '../../parts/overload.ts';
-import { drawsSituations } from '../../parts/sequences/rounds.ts';
 import { tryOut } from '../../parts/try-out.ts';
 import type { Promises } from '../options.ts';
 import { harmlessLatencyMs, neighborsOf, owedItems, patienceOf } from '../rules/items.ts';
@@ -79,7 +78,7 @@ export const badItem = scenario({
     'The sink answers HTTP 400 to every batch that has a certain item. If the others are delivered, such items come in several positions.',
   shows: 'isolatesBadItems',
   async steps(producer, promises) {
-    const { newKeys, submit, drain, batches, soFar, vary, isVaried, giveUp } = producer;
+    const { newKeys, submit, drain, batches, soFar, vary, giveUp } = producer;
     const neighbors = () => neighborsOf(soFar(), promises);
     const refuse = async (position: number): Promise<void> => {
       const keys = newKeys(vary(6, 7, 8));
@@ -94,9 +93,8 @@ export const badItem = scenario({
     for (let attempt = 0; attempt < 3 && neighbors().length === 0; attempt++) await refuse(2);
     if (neighbors().length === 0) giveUp('the bad item never shared a batch with another');
     // Without the promise, the first bad item may block all later ones.
-    const wasIsolated = drawsSituations(producer) && neighbors().every(({ taken }) => taken.length > 0);
-    if (isVaried && (promises.isolatesBadItems || wasIsolated))
-      for (const position of [vary(0, 1), -1]) await refuse(position);
+    const wasIsolated = neighbors().every(({ taken }) => taken.length > 0);
+    if (promises.isolatesBadItems || wasIsolated) for (const position of [vary(0, 1), -1]) await refuse(position);
     return `the sink refused ${neighbors().length} of the valid items together with a bad one`;
   },
 });

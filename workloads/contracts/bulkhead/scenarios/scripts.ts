@@ -6,7 +6,6 @@ import { requestsTo } from '../../parts/dependency/dependency.ts';
 import { delayed, served } from '../../parts/guarded/answers.ts';
 import { requestsOf } from '../../parts/guarded/calls.ts';
 import { breakerOf, type Caller, failures, scenario } from '../../parts/guarded/scenario.ts';
-import { drawsSituations } from '../../parts/sequences/rounds.ts';
 import { largestTimedPool, onlyGuard, timedPool, visibleQueue } from '../model.ts';
 import type { Promises } from '../options.ts';
 import { releaseTime } from '../rules/admission.ts';
@@ -178,8 +177,7 @@ const requestTimesOut = scenario<Promises>({
       const isClosed = await within(longest, isAbandoned);
       if (isClosed) await hanging;
       // The request is still open, so its permit must still be taken.
-      else if (drawsSituations(caller)) await hold(concurrency, concurrency - 1, () => pause(releaseTime));
-      else giveUp(notClosed);
+      else await hold(concurrency, concurrency - 1, () => pause(releaseTime));
       return isClosed;
     });
     if (!wasClosed) giveUp(notClosed);

@@ -115,7 +115,7 @@ export const keyRewritten = scenario({
   needs: [needsOperation('write')],
   shows: ['invalidatesWithin', 'refusesLateFills', 'ttl'],
   async steps(
-    { newKey, storedKey, readAll, write, holdLoad, sleep, within, giveUp, lifetime, pause, vary, isVaried, soFar },
+    { newKey, storedKey, readAll, write, holdLoad, sleep, within, giveUp, lifetime, pause, vary, soFar },
     { promises },
   ) {
     const watch = async ({ key = '', input }: Operation): Promise<void> => {
@@ -136,11 +136,11 @@ export const keyRewritten = scenario({
     const writes = vary(2, 3, 4);
     for (let written = 0; written < writes; written++) {
       // On a busy host, a write soon after a load counts as overtaking it.
-      if (isVaried) await sleep(Math.min(transitMargin, (promises.ttl ?? never) / 8));
+      await sleep(Math.min(transitMargin, (promises.ttl ?? never) / 8));
       await watch(await write(key));
     }
     const [afterPlainWrites] = invalidates(promises);
-    if (isVaried && promises.invalidatesWithin !== undefined && afterPlainWrites?.check(soFar()).abstained)
+    if (promises.invalidatesWithin !== undefined && afterPlainWrites?.check(soFar()).abstained)
       giveUp('each write may have overtaken a load: use a quieter host, or a longer TTL');
 
     // A write-through cache without a TTL loads only keys that it has not written.

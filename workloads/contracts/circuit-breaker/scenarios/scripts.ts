@@ -8,7 +8,6 @@ import { type Need, needsOperation, needsPromise } from '../../parts/definition.
 import { requestsTo } from '../../parts/dependency/dependency.ts';
 import { wasAnswered, wasRejected } from '../../parts/guarded/calls.ts';
 import { type Caller, failures, forEachAttempt, scenario, untilHalfOpen } from '../../parts/guarded/scenario.ts';
-import { drawsSituations } from '../../parts/sequences/rounds.ts';
 import type { Promises } from '../options.ts';
 import { fewestFailures, mostFailures } from '../rules/threshold.ts';
 
@@ -89,7 +88,7 @@ const outage = scenario<Promises>({
         await call();
       }
       await sleep(openedAt + untilHalfOpen(promises) - now());
-      await open(caller, promises, first, drawsSituations(caller) ? notReopened : undefined);
+      await open(caller, promises, first, notReopened);
     });
     await pause(untilHalfOpen(promises));
     const { held } = await hold(trials + caller.vary(5, 7, 9), 1, () => pause(milliseconds(80)));

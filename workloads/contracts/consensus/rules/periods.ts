@@ -3,7 +3,6 @@
 import { isOk } from '#harness/core/measure/outcomes';
 import type { Interval } from '#harness/core/measure/phases';
 import { milliseconds } from '#harness/core/model/define';
-import { runsWith } from '#harness/core/model/revision';
 import type { Fault, History, Nanos, NodeId, Operation } from '#harness/core/model/types';
 import { calledIn, leaderAt } from '#workloads/lib/timeline';
 import type { Injected } from '../../parts/history.ts';
@@ -32,7 +31,6 @@ export const disruptionsOf = (history: History): Injected[] =>
 
 /** The delays of links that `toleratedDelay` does not cover. */
 export function unpromisedDelays(history: History, toleratedDelay: Nanos = 0): Injected[] {
-  if (!runsWith('narrowExemptions', history.header)) return [];
   return injected(history, 'slow').filter((fault) => delayOf(fault) > toleratedDelay);
 }
 

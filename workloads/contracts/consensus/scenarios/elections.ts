@@ -49,7 +49,7 @@ export async function strandWrites(group: Group, leader: NodeId): Promise<Strand
   }
   // On containers, a leader may have stepped down by the time that the partition is confirmed.
   const early = { pause: () => group.promises.electionTimeout / 100, perform: async () => writeUpTo(4) };
-  const cut = await alongside(group, group.isVaried ? [early] : [], () => group.cutOff([leader]));
+  const cut = await alongside(group, [early], () => group.cutOff([leader]));
   writeUpTo(wanted);
   return {
     ...cut,

@@ -117,7 +117,7 @@ export function groupOf(controls: StepControls, given: Given<Promises>, action: 
     async commit(among = clientNodes) {
       const answered: Operation[] = [];
       const start = now();
-      const longest = controls.isVaried ? outageMargin * longestOutage(given) : patience;
+      const longest = outageMargin * longestOutage(given);
       for (let round = 0; !answered.some(isOk) && now() - start < longest; round++) {
         for (const node of among) {
           if (lastCommitted !== undefined) void group.read(node, lastCommitted);
@@ -207,7 +207,7 @@ async function readAtAny(group: Group, among: readonly NodeId[], written: Operat
   const isRead = await tryRead(group, among, written);
   if (isRead) return;
   // This shows whether the majority has stopped serving altogether.
-  if (group.isVaried) await group.commit(among);
+  await group.commit(among);
   giveUp(`no read of ${written.key} succeeded within ${formatDuration(patience)}`);
 }
 

@@ -4,12 +4,12 @@ import { milliseconds, seconds } from '#harness/core/model/define';
 import type { RecoveryControls, StepControls } from '#harness/core/model/steps';
 import type { Invocation, NodeId, Operation } from '#harness/core/model/types';
 import { nodeOfClient } from '#workloads/search/load';
+import { runSearch } from '#workloads/search/search';
 import type { Given, Plan } from '../../parts/definition.ts';
 import { isOk } from '../../parts/history.ts';
 import { accepting202 } from '../../parts/pipeline.ts';
 import { failoverNemeses, failoverOf, replicasAmong } from '../../parts/replicas/failover.ts';
 import { hasWorked } from '../../parts/restarts.ts';
-import { generate } from '../../parts/search.ts';
 import { tryOut } from '../../parts/try-out.ts';
 import type { Promises } from '../options.ts';
 import { backlogOf, isEmptyTake, longestSilence } from '../rules/backlog.ts';
@@ -35,7 +35,7 @@ export const queuePlan = (given: Given<Promises>): Plan => ({
     const { node: serving } = await tryOut(controls, newEvent);
     await tryOut(controls, (attempt) => (attempt === 0 ? { ...take, node: serving } : take));
     const nodes = replicasAmong(cluster.nodes, clientNodes);
-    return generate(controls, {
+    return runSearch(controls, {
       ...failoverOf(controls, promises, { nodes, write: publish, probe: publish }),
       operate(client, route) {
         const node = route?.node ?? nodeOfClient(clientNodes, client);

@@ -134,7 +134,7 @@ function busOf(controls: StepControls, given: Given<Promises>) {
         if (hasSettled(seconds(1))) giveUp('events stayed unhandled');
         requireRunning(controls, consumers);
         // Each read has all effects, so a long wait must not make many.
-        if (controls.isVaried) await sleep(Math.min(seconds(1), (now() - startedAt) / 8));
+        await sleep(Math.min(seconds(1), (now() - startedAt) / 8));
         return false;
       });
       if (!isDone && backlog >= before) giveUp('the consumers did not catch up');

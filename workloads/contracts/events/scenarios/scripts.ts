@@ -242,7 +242,7 @@ async function refuseEvent(bus: Bus, dependency: Dependency, status: 400 | 503 |
     contains: id,
     ...(status !== 400 && { times: 1 }),
     // The next event is then already waiting when this one fails.
-    ...(status === 503 && bus.isVaried && { latencyMs: bus.vary(100, 200) }),
+    ...(status === 503 && { latencyMs: bus.vary(100, 200) }),
   });
   await bus.publish('k1', id);
   await bus.publish();

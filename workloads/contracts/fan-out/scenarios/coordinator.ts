@@ -41,7 +41,7 @@ export const cachedFor = ({ service }: Given<Promises>): Nanos =>
 /** Resolves once each query has had its complete result three times. */
 export async function openCoordinator(controls: StepControls, given: Given<Promises>): Promise<Coordinator> {
   const { send, sleep, until, soFar, now, giveUp } = controls;
-  const workers = controls.isVaried ? controls.random.shuffle(workersOf(given)) : workersOf(given);
+  const workers = controls.random.shuffle(workersOf(given));
   const ask = () => Promise.all(queryKeys.map((key) => send(queryOf(key))));
   const reached = (some: readonly Dependency[], since: Nanos) =>
     some.filter((worker) => requestsTo(soFar(), worker, since).length > 0);

@@ -48,8 +48,8 @@ const lateAnswers = scenario({
   about:
     'The workers hold their answers to concurrent queries and to any retries, and then send them one worker after another.',
   async steps(coordinator, { deadline }) {
-    const { workers, ask, recover, reached, sleep, until, now, vary, isVaried } = coordinator;
-    const shares = [0.3, 0.6, 0.9, ...(isVaried ? [vary(0.2, 0.4, 0.5), vary(0.55, 0.7, 0.8)] : [])];
+    const { workers, ask, recover, reached, sleep, until, now, vary } = coordinator;
+    const shares = [0.3, 0.6, 0.9, vary(0.2, 0.4, 0.5), vary(0.55, 0.7, 0.8)];
     for (const [round, share] of shares.entries()) {
       const since = now();
       const faults = await Promise.all(

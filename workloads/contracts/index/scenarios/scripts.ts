@@ -1,7 +1,6 @@
 /** Situations in which an index may come to disagree with its table. */
 
 import { milliseconds, seconds } from '#harness/core/model/define';
-import { runsWith } from '#harness/core/model/revision';
 import { withBackgroundHooks } from '#workloads/search/background';
 import type { ScenarioDefinition } from '../../parts/definition.ts';
 import { needsOperation, needsPromise, severalNodes } from '../../parts/definition.ts';
@@ -34,7 +33,7 @@ const rowsChange = scenario({
     const races = await race();
     await compare();
     // This comes last, because a rebuild repairs the index.
-    if (table.isVaried && table.has(rebuildHookOf(table))) {
+    if (table.has(rebuildHookOf(table))) {
       await withBackgroundHooks(table, randomHook(table, rebuildHookOf(table)), race);
       await table.finishRebuild();
       await compare();
@@ -213,7 +212,7 @@ function overlapOf({ soFar, giveUp }: Table, faults: ReturnType<typeof injected>
 }
 
 /** Says what `compare` has done. A key-value store has no index. */
-function describeCheck({ has, soFar }: Table, index = 'index'): string {
-  if (!has('find') && runsWith('keyValueWords', soFar().header)) return 'all keys were read';
+function describeCheck({ has }: Table, index = 'index'): string {
+  if (!has('find')) return 'all keys were read';
   return `the ${index} was compared with the table`;
 }

@@ -73,7 +73,7 @@ const leaseEnds = scenario({
       [...locks.vary([0.25, 0.5, 0.75], [0.1, 0.4, 0.7], [0.35, 0.6, 0.8]), 0.9].map(async (share) => {
         const { key, calledAt } = await take();
         await sleep(Math.max(0, calledAt + share * lease - locks.now()));
-        await (locks.needsEvidence ? visitAndChallenge(locks, key) : locks.ask(key));
+        await visitAndChallenge(locks, key);
       }),
     );
     await sleep(timeToExpire(promises) - 0.9 * lease);

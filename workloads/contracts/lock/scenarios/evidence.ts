@@ -24,17 +24,17 @@ export function requestsForHeldLocks({ soFar, lease }: Locks): Operation[] {
 export async function mustBeConsidered(locks: Locks, requests: readonly Operation[]): Promise<void> {
   if (!requests.some(wasConsidered))
     locks.giveUp('each request for a held lock ended in an error: `acquire` must wait or return false');
-  if (!locks.needsEvidence || requests.some((one) => isGrant(one) || isRefusal(one))) return;
+  if (requests.some((one) => isGrant(one) || isRefusal(one))) return;
   // A service that hangs times out too, but also for a free lock.
   await locks.take();
 }
 
 /** Gives up if no call of a former holder got an answer. An error counts as one: libraries throw for a lost lock. */
-export function mustBeAnswered({ needsEvidence, giveUp }: Locks, calls: readonly Operation[]): void {
+export function mustBeAnswered({ giveUp }: Locks, calls: readonly Operation[]): void {
   const isUnanswered = ({ completion }: Operation): boolean =>
     hasErrorKind(completion, 'timeout') || hasErrorKind(completion, 'unreachable');
   const [first] = calls;
-  if (needsEvidence && first !== undefined && calls.every(isUnanswered))
+  if (first !== undefined && calls.every(isUnanswered))
     giveUp(`no \`${first.action}\` of a former holder got an answer (${errorOf(first.completion)})`);
 }
 

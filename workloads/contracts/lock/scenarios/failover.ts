@@ -5,14 +5,13 @@
 
 import { hasErrorKind } from '#harness/core/measure/outcomes';
 import { seconds } from '#harness/core/model/define';
-import { runsWith } from '#harness/core/model/revision';
 import type { Nanos, NodeId, Operation } from '#harness/core/model/types';
 import { nodeOfClient } from '#workloads/search/load';
+import { runSearch } from '#workloads/search/search';
 import { wasDeclined } from '../../parts/completions.ts';
 import { needsPromise, type ScenarioDefinition } from '../../parts/definition.ts';
 import { isOk } from '../../parts/history.ts';
 import { failoverNemeses, failoverOf, reactionTimeOf, replicasAmong } from '../../parts/replicas/failover.ts';
-import { generate } from '../../parts/search.ts';
 import type { Promises } from '../options.ts';
 import { isGrant } from '../rules/holds.ts';
 import { readingGrants } from './grant.ts';
@@ -40,7 +39,7 @@ export const failover: ScenarioDefinition<Promises> = {
       const locks = locksOf(controls, promises, has('write'));
       await tryOperations(locks);
       const contests = createContests(locks, has('renew'));
-      const proof = await generate(locks, {
+      const proof = await runSearch(locks, {
         ...failoverOf(locks, promises, {
           nodes: replicasAmong(cluster.nodes, clientNodes),
           write: contests.begin,
@@ -72,7 +71,6 @@ function createContests(locks: Locks, canRenew: boolean): Contests {
   const outlastsLeases = canRenew && lease <= shortLease;
   // A lock should be held for longer than a failover takes, and a contender should wait for longer than one lease.
   const longestHold = outlastsLeases ? 3 * Math.max(lease, reaction) : Math.min(3 * reaction, 1.2 * lease);
-  const repeatsRenewals = runsWith('repeatedRenewals', locks.soFar().header);
   const openRequests = new Set<{ readonly node: NodeId }>();
   const running: Promise<void>[] = [];
 
@@ -83,7 +81,7 @@ function createContests(locks: Locks, canRenew: boolean): Contests {
       await sleep(lease / 3);
       const renewal = await use('renew', grant);
       // A new leader may extend all leases, so only an owner that tries again holds its lock across a failover.
-      if (!isOk(renewal) && (wasDeclined(renewal.completion) || !repeatsRenewals)) break;
+      if (!isOk(renewal) && wasDeclined(renewal.completion)) break;
     }
     await sleep(Math.max(locks.moment, end - now()));
     if (locks.canWrite) await use('write', grant);

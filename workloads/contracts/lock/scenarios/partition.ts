@@ -22,7 +22,7 @@ export const nodeCutOff = scenario({
   async steps(locks) {
     const side = locks.random.shuffle(locks.clientNodes).slice(0, 1);
     const cut = await locks.inject('partition', { side });
-    const proof = locks.needsEvidence ? await askUntilGranted(locks, side) : await askOnce(locks, side);
+    const proof = await askUntilGranted(locks, side);
     await cut.heal();
     await locks.take();
     return proof;
@@ -53,13 +53,6 @@ async function askUntilGranted(locks: Locks, side: readonly NodeId[]): Promise<s
     note(untestedNote, 'no lock was held during the cut');
   }
   return `each node was asked for ${counted(rounds.length, 'lock')} ${during}, and ${granted} of those had a holder`;
-}
-
-/** The steps of a stored run from before `lockEvidence`. */
-async function askOnce(locks: Locks, side: readonly NodeId[]): Promise<string> {
-  const key = locks.newKey();
-  await askEach(locks, side, key);
-  return `each node was asked for ${key} while ${side[0]} was cut off`;
 }
 
 /** The node that is cut off is asked twice, because it may grant the lock to everybody. */

@@ -27,7 +27,7 @@ const leaseRenewed = scenario({
     );
     const { length } = counts.filter((count) => count > 1);
     if (length === 0) locks.giveUp('no lease was renewed twice: check `renew`');
-    if (locks.needsEvidence) await mustBeConsidered(locks, requestsForHeldLocks(locks));
+    await mustBeConsidered(locks, requestsForHeldLocks(locks));
     return `${length} leases were renewed up to ${maxOf(counts)} times while other owners asked for their locks`;
   },
 });
@@ -39,7 +39,7 @@ async function keepRenewing(locks: Locks, pace: number, ending: 'releases' | 'va
   const end = holder.calledAt + renewedLeases * lease;
   async function askThroughout(): Promise<void> {
     while (now() < end + lease) {
-      await (locks.needsEvidence ? visitAndChallenge(locks, holder.key) : visit(holder.key));
+      await visitAndChallenge(locks, holder.key);
       await sleep(lease / 8);
     }
   }

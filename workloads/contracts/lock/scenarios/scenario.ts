@@ -1,7 +1,6 @@
 /** What the scenarios do with a lock. Each request has a new owner, so a re-entrant lock needs no special case. */
 import { formatDuration } from '#harness/core/measure/format';
 import { milliseconds, seconds } from '#harness/core/model/define';
-import { runsWith } from '#harness/core/model/revision';
 import type { StepControls } from '#harness/core/model/steps';
 import type { Nanos, NodeId, Operation } from '#harness/core/model/types';
 import { Refusal } from '#harness/core/util/errors';
@@ -22,8 +21,6 @@ export interface Locks extends StepControls {
   readonly moment: Nanos;
   /** Whether the client has the operation `write`. */
   readonly canWrite: boolean;
-  /** False in the replay of a run from before `lockEvidence`, whose steps must stay as they were. */
-  readonly needsEvidence: boolean;
   newKey(): string;
   /** Asks once. Default: at the next node, for a new owner. */
   ask(key: string, node?: NodeId, owner?: string): Promise<Operation>;
@@ -108,7 +105,6 @@ export function locksOf(controls: StepControls, promises: Promises, canWrite: bo
     lease,
     moment,
     canWrite,
-    needsEvidence: runsWith('lockEvidence', controls.soFar().header),
     newKey: () => `lock-${++keys}`,
     ask: (key, node = clientNodes[turns++ % clientNodes.length] as NodeId, owner = `owner-${++owners}`) =>
       send({ action: 'acquire', key, node, input: { owner } }),

@@ -72,7 +72,7 @@ const tornWrite = scenario({
     const nemesis = tearingNemesis(log);
     const leastCuts = nemesis === 'power' ? 8 : log.vary(1, 2, 3);
     const needsAnother = (cuts: number): boolean =>
-      cuts < leastCuts || (log.isVaried && cuts < maxPowerCuts && countTornWrites(log.soFar()) === 0);
+      cuts < leastCuts || (cuts < maxPowerCuts && countTornWrites(log.soFar()) === 0);
     for (let cuts = 0; needsAnother(cuts); cuts++) {
       await log.fill(10);
       await log.interrupt(nemesis);
@@ -85,7 +85,7 @@ const tornWrite = scenario({
     await log.fill(10);
     await log.restart('kill');
     const readBack = await log.readBack();
-    const cuts = log.isVaried ? proveTornWrites(log) : 'the power was cut during appends';
+    const cuts = proveTornWrites(log);
     return `${cuts}; after another restart, ${readBack}`;
   },
 });

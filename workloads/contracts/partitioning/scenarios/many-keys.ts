@@ -13,12 +13,10 @@ export const manyKeys = scenario({
   nemeses: [],
   duration: (promises) => sampleSize(largestShare(promises)) * milliseconds(3),
   shows: ['maxImbalance', 'spreadsSimilarKeys'],
-  async steps({ promises, ownersOf, random, isVaried }, written) {
+  async steps({ promises, ownersOf, random }, written) {
     const length = sampleSize(largestShare(promises));
     const keys = Array.from({ length }, () => randomKey(random));
-    const similar = isVaried
-      ? Array.from({ length: promises.spreadsSimilarKeys ? length : minSample }, createSeries(random))
-      : [];
+    const similar = Array.from({ length: promises.spreadsSimilarKeys ? length : minSample }, createSeries(random));
     const owners = await ownersOf([...keys, ...similar]);
     const { size } = new Set(owners.values());
     if (size > promises.shards)

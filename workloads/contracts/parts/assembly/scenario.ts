@@ -82,7 +82,7 @@ export function scenarioOf<Promises extends object>(
       usableResults,
       ...model,
       ...(definition.candidates === undefined || !checksAll ? [] : [triesCandidates(definition, given, adaptRule)]),
-      recovered(mayRefuse),
+      recovered,
       ...(hasEpisodes && !isLibrary && !timesOutages ? [servesAfterRounds(mayRefuse)] : []),
       ...(hasEpisodes && !isLibrary ? [settlesAfterRounds] : []),
       ...own.checkers,

@@ -140,8 +140,7 @@ export async function startCalling(
   controls: StepControls,
   { promises: { dependency }, service, has, timeout }: Given<{ readonly dependency: Dependency }>,
 ): Promise<Caller> {
-  let keys = 0;
-  const newKey = controls.isVaried ? createNames('key') : (): string => `k${++keys}`;
+  const newKey = createNames('key');
   const target = { dependency, breaker: breakerOf(service), newKey, passesKeys: false };
   await tryThrough(controls, dependency, (attempt) => invocation(controls, 'call', `first${attempt}`));
   if (has('callAndCancel')) {
@@ -230,7 +229,7 @@ function callerOf(controls: StepControls, { dependency, breaker, newKey, passesK
     },
     volley,
     during,
-    inAnyOrder: (items) => (controls.isVaried ? controls.random.shuffle(items) : items),
+    inAnyOrder: (items) => controls.random.shuffle(items),
     callOther: () => send(next('callOther')),
     async tryOther() {
       for (let round = 0; round < 2; round++) await tryOut(controls, () => next('callOther'));

@@ -7,7 +7,6 @@ import type { History, Nanos, Operation } from '#harness/core/model/types';
 import type { ContractService } from '#harness/service/contracts/contract';
 import { type Dependency, promisesOf } from '../dependency/dependency.ts';
 import { notesOf } from '../limits.ts';
-import { drawsSituations } from '../sequences/rounds.ts';
 import { unfinishedNote } from '../unpromised.ts';
 import { callsOf, wasAnswered } from './calls.ts';
 
@@ -29,7 +28,6 @@ export const describeUnfinished = (waited: Nanos): string =>
 /** A call may break any promise after its client has stopped waiting, so a pass is then partial. */
 export function notingUnfinished(controls: StepControls, dependency: Dependency): StepControls['send'] {
   const { send, soFar, note } = controls;
-  if (!drawsSituations(controls)) return send;
   return async (invocation) => {
     const operation = await send(invocation);
     if (isUnfinished(soFar(), dependency, operation) && notesOf(soFar(), unfinishedNote).length === 0) {

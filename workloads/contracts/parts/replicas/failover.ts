@@ -16,7 +16,6 @@ import type { Generation } from '#workloads/search/generation';
 import { clientsFor } from '#workloads/search/load';
 import { type Need, needsPromise, severalNodes } from '../definition.ts';
 import type { Survives } from '../promises.ts';
-import { hasStoredRounds } from '../search.ts';
 
 interface FailoverPromises {
   readonly survives: Survives;
@@ -66,7 +65,7 @@ export function failoverOf(
   const gateways = clientNodes.filter((node) => !nodes.includes(node));
   const partitions = cluster.nodes.map((node) => partitionAround(controls, node, nodes));
   return {
-    clients: clientsFor(controls, clientNodes),
+    clients: clientsFor(clientNodes),
     reactsWithin,
     faults: [
       ...partitions,
@@ -96,7 +95,6 @@ export function failoverOf(
 
 /** Adds to the proof and to the coverage of a run what `failsOver` would test. Call it last. */
 export function withFailoverHint(controls: StepControls, proof: string): string {
-  if (!hasStoredRounds(controls)) return proof;
   const hint = 'the failover of replicas was not searched (`failsOver`: not promised)';
   const coverage = searchCoverageOf(controls.soFar()) ?? noTrials.coverage;
   controls.note(coverageNote, addCoverage(coverage, { ...noTrials.coverage, remarks: [hint] }));

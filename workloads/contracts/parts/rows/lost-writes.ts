@@ -1,7 +1,6 @@
 /** Tells a lost write from a stale read. Both miss an acknowledged write, but a lost one does not come back at any node. */
 import { precedes } from '#harness/core/history/precedes';
 import { seconds } from '#harness/core/model/define';
-import { runsWith } from '#harness/core/model/revision';
 import type { StepControls } from '#harness/core/model/steps';
 import type { History, Operation } from '#harness/core/model/types';
 import { lastItem } from '#harness/core/util/asserted';
@@ -55,7 +54,6 @@ const catchUpTime = seconds(5);
 
 /** Ends the final reads: asks every node again for the keys whose last read missed a write. */
 export async function rereadMissing(controls: StepControls, history = controls.soFar()): Promise<void> {
-  if (!runsWith('rereadsMissing', history.header)) return;
   const missing = groupsOf(allReadsOf(history), ({ key = '' }) => key)
     .map(lastItem)
     .filter(({ missed }) => missed.length > 0);

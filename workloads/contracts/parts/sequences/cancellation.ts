@@ -45,8 +45,8 @@ const shares = { ofStretches: 0.2, ofTheirMoves: 0.5 };
 /** @param cancel returns a move unchanged if it cannot be canceled */
 export const withCancellations =
   <Move>(moveMix: MoveMix<Move>, cancel: (move: Move, cancelAfterMs: number) => Move): MoveMix<Move> =>
-  (random, drawsSituations) => {
-    const nextMove = moveMix(random, drawsSituations);
-    if (!drawsSituations || !random.chance(shares.ofStretches)) return nextMove;
+  (random) => {
+    const nextMove = moveMix(random);
+    if (!random.chance(shares.ofStretches)) return nextMove;
     return () => (random.chance(shares.ofTheirMoves) ? cancel(nextMove(), random.pick(cancelTimesMs)) : nextMove());
   };

@@ -22,15 +22,8 @@ export interface Scale {
   readonly length: Nanos;
 }
 
-/**
- * Chooses a mix of moves for one stretch of a sequence. The result draws from that mix.
- *
- * @param drawsSituations false in the replay of a run without `drawnSituations`, whose draws must stay as they were
- */
-export type MoveMix<Move> = (random: Random, drawsSituations: boolean) => () => Move;
-
-/** A move mix for one run. */
-export type Mixes<Move> = (random: Random) => () => Move;
+/** Chooses a mix of moves for one stretch of a sequence. The result draws from that mix. */
+export type MoveMix<Move> = (random: Random) => () => Move;
 
 /** All at once, at an even pace, at once after a silence, or densely around the moment in which something expires. */
 const shapes = ['burst', 'steady', 'pause', 'edge'] as const;
@@ -61,7 +54,7 @@ export function someOf<Item>(random: Random, items: readonly Item[]): Item[] {
   return chosen.length > 0 ? chosen : [random.pick(items)];
 }
 
-export function drawSequence<Move>(random: Random, scale: Scale, moveMix: Mixes<Move>): Sequence<Move> {
+export function drawSequence<Move>(random: Random, scale: Scale, moveMix: MoveMix<Move>): Sequence<Move> {
   const chosen = someOf(random, shapes);
   const steps: TimedMove<Move>[] = [];
   // A window, a lease or a timer is most likely to have started with one of these.
@@ -91,7 +84,11 @@ const aroundEdge = { lead: milliseconds(3), size: 10 };
  * A long sequence soon leaves the state of a new key, and its later steps blur what the earlier ones did. This one has a small
  * opening, then a silence, uneven steps or steps at the first edge, and then one or two bursts that show the state.
  */
-export function drawShortSequence<Move>(random: Random, { times, count }: Scale, moveMix: Mixes<Move>): Sequence<Move> {
+export function drawShortSequence<Move>(
+  random: Random,
+  { times, count }: Scale,
+  moveMix: MoveMix<Move>,
+): Sequence<Move> {
   const time = random.pick(times);
   const burst = burstOf(count);
   const opening = atOnce(0, random.pick([1, 1, random.int(1, burst), burst]));
@@ -107,7 +104,12 @@ export function drawShortSequence<Move>(random: Random, { times, count }: Scale,
 }
 
 /** Three bursts within `time`. The later ones show whether the service still knows of the first. */
-export function drawBursts<Move>(random: Random, { count }: Scale, moveMix: Mixes<Move>, time: Nanos): Sequence<Move> {
+export function drawBursts<Move>(
+  random: Random,
+  { count }: Scale,
+  moveMix: MoveMix<Move>,
+  time: Nanos,
+): Sequence<Move> {
   const stretches = [0, time / 2, time].map((at) => atOnce(at, burstOf(count)));
   return withMoves(random, moveMix, stretches);
 }
@@ -118,7 +120,7 @@ const atOnce = (at: Nanos, length: number): Nanos[] => Array.from({ length }, ()
 
 function withMoves<Move>(
   random: Random,
-  moveMix: Mixes<Move>,
+  moveMix: MoveMix<Move>,
   stretches: readonly (readonly Nanos[])[],
 ): Sequence<Move> {
   return stretches.flatMap((moments) => {

@@ -23,11 +23,11 @@ export type Move = string | TimedFault;
 const faultShares = [0, 0.1, 0.3];
 
 export const moveMixOf =
-  (calls: readonly string[], drawFault: (random: Random, drawsSituations: boolean) => TimedFault): MoveMix<Move> =>
-  (random, drawsSituations) => {
+  (calls: readonly string[], drawFault: (random: Random) => TimedFault): MoveMix<Move> =>
+  (random) => {
     const share = random.pick(faultShares);
     const chosen = someOf(random, calls);
-    return () => (random.chance(share) ? drawFault(random, drawsSituations) : random.pick(chosen));
+    return () => (random.chance(share) ? drawFault(random) : random.pick(chosen));
   };
 
 export const describeMove = (move: Move): string =>

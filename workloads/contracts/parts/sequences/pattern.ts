@@ -11,7 +11,6 @@ import type { CheckablePattern } from '../search.ts';
 import { onBusyHost } from '../time/busy-host.ts';
 import type { Sequences } from './definition.ts';
 import type { Scale } from './draw.ts';
-import { drawsSituations } from './rounds.ts';
 import { searchSequences } from './search.ts';
 import { withRepetitions } from './verdict.ts';
 
@@ -72,7 +71,6 @@ function planOf<Move>(sequences: Sequences<Move>, model: readonly Checker[]): Pl
       if (tooLong === undefined) return proof;
       const minutes = Math.ceil((periods * tooLong) / seconds(60));
       const gap = `waited for the promised ${formatDuration(tooLong)}: shorten it, or give --duration ${minutes}m`;
-      if (!drawsSituations(controls)) return `${proof}; none ${gap}`;
       controls.note(untestedNote, `no sequence ${gap}`);
       return proof;
     },

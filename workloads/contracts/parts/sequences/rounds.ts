@@ -1,12 +1,11 @@
 /** Decides which rounds of sequences a search plays, and for how long it goes on. */
 
 import { milliseconds } from '#harness/core/model/define';
-import { runsWith } from '#harness/core/model/revision';
 import type { StepControls } from '#harness/core/model/steps';
 import type { Random } from '#harness/core/util/random';
 import type { PreparedService, Sequences } from './definition.ts';
 import type { Disturbance } from './disturbance.ts';
-import { drawBursts, drawSequence, drawShortSequence, type Mixes, type Scale, type Sequence } from './draw.ts';
+import { drawBursts, drawSequence, drawShortSequence, type Scale, type Sequence } from './draw.ts';
 import { drawDelay } from './inputs.ts';
 
 export interface Extent {
@@ -40,14 +39,10 @@ const pauseCounts = { cheap: 6, usual: 2 };
 /** Libraries that bound their tables keep more keys than these. The crowd lasts for this share of the shortest time. */
 const crowd = { keys: 300, sequences: 2, share: 0.6 };
 
-export const drawsSituations = ({ soFar }: StepControls): boolean => runsWith('drawnSituations', soFar().header);
-
 /** Long and short sequences take turns. Each round is drawn when the one before it has been played. */
 export function* plainRounds<Move>(draws: Draws<Move>): Generator<DrawnRound<Move>> {
   const { controls, service, random, effort } = draws;
-  if (drawsSituations(controls)) {
-    for (const move of service.firstMoves ?? []) yield { sequences: [[{ at: 0, move }]] };
-  }
+  for (const move of service.firstMoves ?? []) yield { sequences: [[{ at: 0, move }]] };
   const end = controls.now() + controls.duration;
   const maxOperations = controls.soFar().operations.length + effort * simulated.operations;
   function goesOn(rounds: number): boolean {
@@ -61,9 +56,9 @@ export function* plainRounds<Move>(draws: Draws<Move>): Generator<DrawnRound<Mov
   for (let round = 0; goesOn(round); round++) {
     const scale = controls.skipsIdleTime && round % quickEvery === 0 ? draws.quickScale : draws.scale;
     const sequences = Array.from({ length: service.lanes }, (_, lane) => {
-      const isShort = drawsSituations(controls) && (round + lane) % 2 === 1;
+      const isShort = (round + lane) % 2 === 1;
       const draw = isShort ? drawShortSequence : drawSequence;
-      return draw(random, scale, mixesOf(draws));
+      return draw(random, scale, draws.sequences.moveMix);
     });
     yield { sequences };
   }
@@ -74,7 +69,7 @@ export function crowdedRounds<Move>(draws: Draws<Move>): DrawnRound<Move>[] {
   if (service.visit === undefined) return [];
   const lasts = crowd.share * Math.min(...quickScale.times);
   const length = Math.min(service.lanes, crowd.sequences);
-  const sequences = Array.from({ length }, () => drawBursts(random, quickScale, mixesOf(draws), lasts));
+  const sequences = Array.from({ length }, () => drawBursts(random, quickScale, draws.sequences.moveMix, lasts));
   return [{ sequences, disturbance: { kind: 'crowd', keys: crowd.keys, lasts } }];
 }
 
@@ -87,15 +82,10 @@ export function pausedRounds<Move>(draws: Draws<Move>): DrawnRound<Move>[] {
   const ownPauses = (draws.sequences.pauses ?? []).filter((pause) => pause <= scale.length);
   return Array.from({ length }, () => {
     const sequences = Array.from({ length: service.lanes }, () =>
-      drawShortSequence(random, quickScale, mixesOf(draws)),
+      drawShortSequence(random, quickScale, draws.sequences.moveMix),
     );
     const at = random.pick(sequences.flat()).at + drawDelay(random, latestPauseStart);
     const lasts = random.pick(ownPauses.length > 0 ? ownPauses : usualPauses);
     return { sequences, disturbance: { kind: 'pause', node: random.pick(controls.clientNodes), at, lasts } };
   });
 }
-
-const mixesOf =
-  <Move>({ sequences, controls }: Draws<Move>): Mixes<Move> =>
-  (random) =>
-    sequences.moveMix(random, drawsSituations(controls));

@@ -14,7 +14,7 @@ import type { Scale } from './draw.ts';
 import { linesOf } from './lines.ts';
 import { pausesNote } from './part.ts';
 import { createRounds, type Play, type PlayRound, type Problem, problemLike } from './play.ts';
-import { crowdedRounds, type DrawnRound, drawsSituations, type Extent, pausedRounds, plainRounds } from './rounds.ts';
+import { crowdedRounds, type DrawnRound, type Extent, pausedRounds, plainRounds } from './rounds.ts';
 import { shrink, shrinkingBudget } from './shrink.ts';
 import { type Failing, failingNote, type Unconfirmed, unconfirmedNote } from './verdict.ts';
 
@@ -73,12 +73,12 @@ export async function searchSequences<Move>(
   }
 
   await playAll(plainRounds(draws));
-  if (drawsSituations(controls)) await playAll(crowdedRounds(draws));
+  await playAll(crowdedRounds(draws));
   let proof = summary();
   const canceled = soFar().operations.filter(mayBeCanceled);
   if (canceled.length > 0) proof += `; ${counted(canceled.length, 'call')} met a cancellation`;
   // Pauses come last, because many rules hold only until the first fault.
-  if (drawsSituations(controls) && !hasNewFailure(search)) {
+  if (!hasNewFailure(search)) {
     const rounds = pausedRounds(draws);
     controls.note(pausesNote, null);
     await playAll(rounds);
@@ -179,7 +179,7 @@ async function repeat<Move>(
   { controls, playRound, lanes }: SequenceSearch<Move>,
   [{ play, problem }, ...others]: readonly [Suspect<Move>, ...Suspect<Move>[]],
 ): Promise<Repetition<Move>> {
-  const again = drawsSituations(controls) ? [play, ...others.map((other) => other.play)] : [play];
+  const again = [play, ...others.map((other) => other.play)];
   while (again.length < Math.min(lanes, maxCopies)) again.push(play);
   const sequences = again.map(({ sequence }) => sequence);
   const troublesRule = ({ problems }: Play<Move>): boolean => problems.some(({ rule }) => rule === problem.rule);

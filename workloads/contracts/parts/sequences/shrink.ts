@@ -4,7 +4,6 @@ import { seconds } from '#harness/core/model/define';
 import type { StepControls } from '#harness/core/model/steps';
 import type { Scale, Sequence, TimedMove } from './draw.ts';
 import { type Play, type PlayRound, type Problem, problemLike } from './play.ts';
-import { drawsSituations } from './rounds.ts';
 
 export interface Shrinking<Move> {
   readonly controls: StepControls;
@@ -33,7 +32,7 @@ export function shrinkingBudget(controls: StepControls, lanes: number, { length 
       allows: () => soFar().operations.length < maxOperations && controls.idleTimeLeft() > simulated.idleTimeLeft,
     };
   }
-  const rounds = lanes === 1 && drawsSituations(controls) ? inRealTime.roundsOfOneLane : inRealTime.rounds;
+  const rounds = lanes === 1 ? inRealTime.roundsOfOneLane : inRealTime.rounds;
   const time = Math.max(inRealTime.time, rounds * length);
   const end = now() + time;
   return { text: formatDuration(time), allows: ({ part }) => end - now() >= part.to - part.from };
@@ -49,7 +48,6 @@ export async function shrink<Move>(
   shrinking: Shrinking<Move>,
 ): Promise<Play<Move>> {
   let smallest = await shrinkOnce(failing, problem, shrinking);
-  if (!drawsSituations(shrinking.controls)) return smallest;
   for (let pass = 0; pass < again.passes && smallest.sequence.length > again.aboveSteps; pass++) {
     smallest = await shrinkOnce(smallest, problem, shrinking);
   }
@@ -59,7 +57,7 @@ export async function shrink<Move>(
 async function shrinkOnce<Move>(
   failing: Play<Move>,
   problem: Problem,
-  { controls, playRound, lanes, budget }: Shrinking<Move>,
+  { playRound, lanes, budget }: Shrinking<Move>,
 ): Promise<Play<Move>> {
   let smallest = failing;
   let untried = candidatesOf(smallest, problem);
@@ -67,8 +65,7 @@ async function shrinkOnce<Move>(
   /** A part of a sequence that has passed is unlikely to fail, unless the failure needs a race. So it is tried last. */
   const isUnlikely = (candidate: Sequence<Move>): boolean => passed.some((other) => isPartOf(candidate, other));
   while (untried.length > 0 && budget.allows(smallest)) {
-    if (drawsSituations(controls))
-      untried = [...untried.filter((one) => !isUnlikely(one)), ...untried.filter(isUnlikely)];
+    untried = [...untried.filter((one) => !isUnlikely(one)), ...untried.filter(isUnlikely)];
     const plays = await playRound(untried.splice(0, lanes), failing.disturbance);
     const failed = plays.filter((play) => problemLike(problem, play) !== undefined);
     passed.push(...plays.filter((play) => !failed.includes(play)).map(({ sequence }) => sequence));

@@ -32,8 +32,8 @@ export type InSession = (
   perform: (session: unknown, onEnd: () => void) => Promise<Completion>,
 ) => Promise<Completion>;
 
-const poolOf = perRun(({ stack, keepsRejectedSessions = false }) => {
-  const pool = new SessionPool((error) => isRejected(error) && (keepsRejectedSessions || isUsualRefusal(error)));
+const poolOf = perRun(({ stack }) => {
+  const pool = new SessionPool((error) => isRejected(error) && isUsualRefusal(error));
   stack?.atEnd?.(() => pool.closeAll());
   return pool;
 });

@@ -7,7 +7,6 @@ import { withLossCount } from '#checkers/lib/losses';
 import { counted, formatDuration } from '#harness/core/measure/format';
 import { lastHealAt } from '#harness/core/measure/phases';
 import { milliseconds } from '#harness/core/model/define';
-import { runsWith } from '#harness/core/model/revision';
 import { type RecoveryOutcome, recoveryNote, type StepControls } from '#harness/core/model/steps';
 import type { Scenario } from '#harness/core/model/target';
 import type { History, Nanos, Operation } from '#harness/core/model/types';
@@ -33,19 +32,15 @@ export function keptValues(
   { workload, recoverWithin = 0 }: Pick<Scenario, 'workload' | 'recoverWithin'>,
 ): Checker[] {
   if (promises.survives === undefined || !(addsValues(workload) || replacesValues(workload))) return [];
-  const applies = ({ header }: History): boolean =>
-    runsWith('keptWrites', header) || (addsValues(workload) && header.flaw === 'generated');
   const checker: Checker = {
     name,
     check(history) {
-      if (!applies(history)) return abstained(name, 'the run is from 0.12.0 or earlier');
       if (recoverWithin > 0) return check(history, promises);
       const because = 'lost writes were not looked for, because `recoverWithin` is 0';
       return { ...abstained(name, because), untested: [because] };
     },
     async readAgain(controls) {
       const history = controls.soFar();
-      if (!applies(history)) return;
       await awaitValues(controls, recoverWithin, finalReadsOf(history), promisedSince(history, promises));
     },
   };
@@ -78,7 +73,6 @@ export async function awaitValues(
   const writes = { ...soFar(), operations: calledIn(soFar().operations, { from: since, to: start }) };
   const lastWrite = writes.operations.findLast((operation) => writesOf(operation).length > 0);
   const deadline = Math.max(lastHealAt(writes), lastWrite?.calledAt ?? 0) + limit;
-  const asksAll = runsWith('keptWrites', writes.header);
   // The older value of a register may have been written before `since`.
   const all = replacesValues(writes.header.workload) ? soFar() : writes;
   const reads = [...first];
@@ -87,11 +81,9 @@ export async function awaitValues(
     if (gaps.length === 0 || now() >= deadline) return gaps.length === 0;
     await sleep(Math.min(Math.max(shortestPause, now() - start), deadline - now()));
     const earlier = [...new Set(gaps.flatMap(({ lacking, having }) => [...lacking, ...having]))];
-    const again = asksAll
-      ? groupsOf(earlier, ({ key }) => key).flatMap(([{ operation }]) =>
-          clientNodes.map((node) => ({ ...operation, node })),
-        )
-      : earlier.map(({ operation }) => operation);
+    const again = groupsOf(earlier, ({ key }) => key).flatMap(([{ operation }]) =>
+      clientNodes.map((node) => ({ ...operation, node })),
+    );
     for (const { action, key, input, node } of again)
       reads.push(await send({ action, input, node, ...defined({ key }) }));
   }

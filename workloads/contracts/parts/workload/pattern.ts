@@ -42,7 +42,7 @@ export function workloadPattern(service: SearchedService, load: Scenario): Omit<
     checkers: [
       situation,
       ...keptValues(service.promises, { ...load, recoverWithin }),
-      recovered(mayRefuse),
+      recovered,
       servesAfterRounds(mayRefuse),
       settlesAfterRounds,
       ...load.checkers.map(amidElections),

@@ -6,7 +6,6 @@ import { lastHealAt } from '#harness/core/measure/phases';
 import { commonestError } from '#harness/core/measure/serving';
 import { milliseconds } from '#harness/core/model/define';
 import { onlyReads } from '#harness/core/model/effects';
-import { runsWith } from '#harness/core/model/revision';
 import type { PacedWorkload, StepControls } from '#harness/core/model/steps';
 import type { Invocation, Nanos, NodeId, Operation } from '#harness/core/model/types';
 import { failuresAround } from '#workloads/search/long-outage';
@@ -27,7 +26,7 @@ export function requestsOf(controls: StepControls, workload: PacedWorkload, limi
   /** Whether the failures prove an outage. Those under the load of a round count too, once its faults were healed. */
   function isOverdue(start: Nanos, isAsked: (invocation: Invocation) => boolean): boolean {
     const history = soFar();
-    const streak = runsWith('narrowExemptions', history.header) ? failuresAround(history, now(), isAsked) : undefined;
+    const streak = failuresAround(history, now(), isAsked);
     if (streak === undefined) return now() - Math.max(start, lastHealAt(history)) >= limit;
     return streak.to - streak.from > limit + noiseOf(history, streak);
   }

@@ -3,7 +3,6 @@ import { breaches } from '#checkers/lib/breaches';
 import { precedes } from '#harness/core/history/precedes';
 import { counted, formatCount, formatDuration } from '#harness/core/measure/format';
 import type { Interval } from '#harness/core/measure/phases';
-import { runsWith } from '#harness/core/model/revision';
 import type { Fault, History, Nanos, NodeId, Operation } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { groupsOf } from '#harness/core/util/groups';
@@ -117,11 +116,10 @@ const reachedFrom = (node: NodeId, { nodes: side }: Fault, given: Given<Promises
 
 /**
  * On containers, the record of a fault includes the time that it takes to inject and to heal, in which a request can get through.
- * The steps of 0.9.0 sent none in that time.
  */
 function partitionsOf(history: History): Partition[] {
   const { header, events, operations } = history;
-  const isExact = header.world === 'sim' || !runsWith('variation', header);
+  const isExact = header.world === 'sim';
   const notes = events.filter(({ name }) => name === inPlaceNote);
   return faultsOf(history)
     .filter(({ nemesis }) => nemesis === 'partition')

@@ -108,7 +108,7 @@ function storeOf(controls: StepControls, given: Given<Promises>) {
   async function attempt(requests: readonly Request[]): Promise<Operation[]> {
     await sleep(clockTolerance);
     turn++;
-    return controls.isVaried ? inBatches(requests, ask, maxConcurrent) : Promise.all(requests.map(ask));
+    return inBatches(requests, ask, maxConcurrent);
   }
   async function cutOff(nodes: readonly NodeId[]): Promise<InjectedFault> {
     const { since, heal } = await inject('partition', { side: nodes });

@@ -10,7 +10,6 @@ import type { Invocation, NodeId, Operation } from '#harness/core/model/types';
 import { isRateLimited, wasDeclined } from '../../parts/completions.ts';
 import type { Call, Given, Need, ScenarioDefinition } from '../../parts/definition.ts';
 import { isOk } from '../../parts/history.ts';
-import { drawsSituations } from '../../parts/sequences/rounds.ts';
 import { tryOut } from '../../parts/try-out.ts';
 import type { Promises } from '../options.ts';
 import { type Bounds, boundsOf } from '../rules/bounds.ts';
@@ -138,14 +137,14 @@ function limiterOf(controls: StepControls, { promises, has }: Given<Promises>): 
     while (!sent.some(isRejected) && sent.length <= 4 * (bounds.mostWithin(0) / bundle + mostAtOnce)) {
       sent.push(...(await volley(user, Math.min(bundle * mostAtOnce, 2 * bounds.mostWithin(0) + surplus), nodes)));
       // A limiter that delays requests would only get a longer queue.
-      if (drawsSituations(controls) && sent.some(hasTimedOut)) break;
+      if (sent.some(hasTimedOut)) break;
     }
     return sent;
   };
   const exhaust: Limiter['exhaust'] = async (user, nodes) => {
     const sent = await flood(user, nodes);
     if (sent.some(isRejected)) return sent.filter(isAdmitted).length;
-    if (drawsSituations(controls) && sent.some(hasTimedOut)) {
+    if (sent.some(hasTimedOut)) {
       giveUp(
         'requests above the limit timed out. If the limiter delays them, use its call that does not wait, and return false if that has no room',
       );

@@ -8,7 +8,6 @@ import { delayed } from '../../parts/guarded/answers.ts';
 import { type GuardedCall, wasAnswered } from '../../parts/guarded/calls.ts';
 import { breakerOf, type Caller, failures, manyCalls, scenario } from '../../parts/guarded/scenario.ts';
 import { describeUnfinished } from '../../parts/guarded/waiting.ts';
-import { drawsSituations } from '../../parts/sequences/rounds.ts';
 import type { Kind, Promises } from '../options.ts';
 import { askedWait, honoredWait, retriesOf } from '../rules/attempts.ts';
 import { independentCalls, successesToEarn } from '../rules/decisions.ts';
@@ -43,8 +42,7 @@ const eachFailure = scenario<Promises>({
         const { calledAt, returnedAt, requests } = sent;
         // In real time, the wait is too short to show that the service has no timeout.
         const mayTimeOutLater = !caller.skipsIdleTime && !wasAnswered(sent) && requests[0]?.endedAt === undefined;
-        if (mayTimeOutLater && drawsSituations(caller))
-          caller.note(untestedNote, describeUnfinished(returnedAt - calledAt));
+        if (mayTimeOutLater) caller.note(untestedNote, describeUnfinished(returnedAt - calledAt));
         // An inner layer may still be retrying.
         if (requests.length > 1 || requests[0]?.endedAt === undefined)
           await sleep(milliseconds(200) + 2 * backoff + Math.min(seconds(2), returnedAt - calledAt));
@@ -98,13 +96,13 @@ const retryAfter = scenario<Promises>({
     ]);
     // These show the usual backoff, for comparison.
     await meetInTurn(caller, promises, [[failureOf('429')], ...Array(backoffSample).fill([plain])]);
-    if (drawsSituations(caller)) asking.push(...waitsBeyondBackoff(caller, given));
+    asking.push(...waitsBeyondBackoff(caller, given));
     await meetInTurn(caller, promises, caller.inAnyOrder(asking));
     const retried = retriesOf(caller.soFar(), promises).filter(({ request }) => askedWait(request) !== undefined);
     if (promises.retryAfter !== undefined && retried.length === 0)
       caller.giveUp('no answer with `Retry-After` was retried');
     const mustHonor = promises.retryAfter === 'honored' || promises.retryAfter === 'seconds';
-    if (mustHonor && drawsSituations(caller) && askedBeyondBackoff(caller.soFar(), promises).length === 0)
+    if (mustHonor && askedBeyondBackoff(caller.soFar(), promises).length === 0)
       caller.note(
         untestedNote,
         'no retry followed a `Retry-After` above a measured backoff: test with a shorter backoff',

@@ -184,7 +184,7 @@ const planOf = (
 
 function createOffer(controls: StepControls, given: Given<Promises>, goal: Goal): Offer {
   const { promises, has } = given;
-  const rules = controls.isVaried ? model(given) : goal.rules;
+  const rules = model(given);
   const { send, soFar, giveUp } = controls;
   const { eventOf, tryOperations, readUntil } = createEmitter(controls, promises);
   return async (drafts, clients) => {

@@ -140,20 +140,16 @@ const shadowHangs = scenario({
     'The shadow answers nothing, while enough calls are copied to fill a pool of 256 connections. If copies are held back, up to 1,500 more calls fill their queue.',
   shows: ['addedDelay', 'maxCopies'],
   async steps(mirror) {
-    const { promises, copy, flood, sleep, isVaried, vary, soFar, giveUp } = mirror;
+    const { promises, copy, flood, sleep, vary, soFar, giveUp } = mirror;
     const { shadow, share, maxCopies = 0 } = promises;
     await copy(vary(10, 15, 20));
     const hang = await degrade(mirror, shadow, { failure: 'hang' });
     const wanted = overload * Math.max(100, maxCopies);
-    if (isVaried) {
-      const pool = Math.max(wanted, largePool);
-      const arrived = await flood(pool);
-      const holdsBack = arrived < unqueuedShare * pool && !isSmall(share);
-      if (holdsBack) await flood(Math.min(largeQueue.copies, share * largeQueue.mostCalls));
-      await sleep(seconds(1));
-    } else {
-      await copy(wanted);
-    }
+    const pool = Math.max(wanted, largePool);
+    const arrived = await flood(pool);
+    const holdsBack = arrived < unqueuedShare * pool && !isSmall(share);
+    if (holdsBack) await flood(Math.min(largeQueue.copies, share * largeQueue.mostCalls));
+    await sleep(seconds(1));
     const held = forwardedTo(soFar(), shadow, hang.since);
     const copies = callsOf(held).length;
     // A timeout would also keep the number of open copies low.

@@ -2,7 +2,6 @@
 
 import { progressMetric } from '#harness/core/faults/cluster';
 import { formatDuration } from '#harness/core/measure/format';
-import { runsWith } from '#harness/core/model/revision';
 import type { Nanos, NodeId } from '#harness/core/model/types';
 import { type Unsettled, unsettledNote } from '../../unsettled.ts';
 import { despiteBackoff } from '../backoff.ts';
@@ -18,7 +17,7 @@ const margin = 1.25;
 /** Undefined if the group need not settle. */
 function limitOf({ soFar, generation }: PlayState): Nanos | undefined {
   const { header } = soFar();
-  const isChecked = runsWith('settling', header) && generation.replicas?.electsLeader;
+  const isChecked = generation.replicas?.electsLeader;
   return (isChecked && header.load?.recoverWithin) || undefined;
 }
 

@@ -2,7 +2,6 @@
 
 import { exemptionNote } from '#harness/core/exemptions/exemptions';
 import { formatDuration } from '#harness/core/measure/format';
-import { runsWith } from '#harness/core/model/revision';
 import type { NodeId, Operation } from '#harness/core/model/types';
 import { stepNote } from '#harness/core/search/round';
 import { endBackoff } from '../backoff.ts';
@@ -35,7 +34,6 @@ async function endUnpromisedDelay(round: RoundState): Promise<boolean> {
   const { search, slowLinks } = round;
   const tolerated = search.generation.replicas?.toleratedDelay ?? 0;
   if (slowLinks === undefined || slowLinks.by <= tolerated) return false;
-  if (!runsWith('narrowExemptions', search.soFar().header)) return false;
   round.slowLinks = undefined;
   await slowLinks.heal();
   const reason = '`toleratedDelay` does not cover it';

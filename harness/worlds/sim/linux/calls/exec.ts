@@ -43,7 +43,7 @@ export function startCommand(caller: Caller): Reply {
   const { args } = caller.process;
   const variables = {
     HOSTNAME: options.hostname ?? machine.id,
-    ...(options.readsAssertions && assertionVariables(options.environment)),
+    ...assertionVariables(options.environment),
     ...options.environment,
   };
   const environment = Object.entries(variables).map(([name, value]) => `${name}=${value}`);
@@ -82,8 +82,7 @@ function execute(
       depth + 1,
     );
   } else {
-    const words = caller.system.options.addsNoJvmFlag ? args : withJvmFlag(inode, args);
-    load(caller, inode, { path, args: words, environment });
+    load(caller, inode, { path, args: withJvmFlag(inode, args), environment });
   }
   // A script gives the process its own name, and not that of its interpreter.
   caller.process.name = Buffer.from(basename(path)).toString('utf8', 0, maxNameSize);

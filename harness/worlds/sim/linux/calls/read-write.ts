@@ -78,7 +78,7 @@ export function write(system: System, [handle, offset, flags, thread]: Values, b
   const { inode } = file;
   if (inode.original.device === 'full') throw new Errno('ENOSPC');
   if (inode.original.device !== undefined || inode.original.ignoresWrites) return bytes.length;
-  if (inode.lastPath === assertionFile && system.options.readsAssertions) {
+  if (inode.lastPath === assertionFile) {
     system.machine.writeAssertions(bytes);
     return bytes.length;
   }

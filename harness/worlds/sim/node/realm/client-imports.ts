@@ -31,10 +31,10 @@ const forward = (real: object, names: readonly string[], simulated: (owner: Node
     ),
   );
 
-/** The current process, if it is that of the clients, and not in a run of 0.12.0 or earlier. */
+/** The current process, if it is that of the clients. */
 function currentClients(): NodeProcess | undefined {
   const owner = currentProcess();
-  return owner?.launch.confinesDrivers ? owner : undefined;
+  return owner?.launch.runsClients ? owner : undefined;
 }
 
 bindLateWhile(() => currentClients() !== undefined);

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
 import type { NodeActivity } from '#harness/core/faults/activity';
-import { currentRevision } from '#harness/core/model/revision';
 import { scripted } from '../testing/bed.ts';
 import { deployed, ms, startToy } from '../testing/toy-system.ts';
 
@@ -42,7 +41,7 @@ it.each([
   { kind: 'file', node: 'db', call: 'create', site: 'create of log' },
   { kind: 'message', node: 'db', from: 'api' },
 ] as const)('a fault lands at the instant of a $kind, and an ended watch sees no more', async (expected) => {
-  const { cluster, play } = await startToy({ programs, revision: currentRevision });
+  const { cluster, play } = await startToy({ programs });
   await play(async () => {
     const seen: [NodeActivity, number][] = [];
     let wake = (): void => {};

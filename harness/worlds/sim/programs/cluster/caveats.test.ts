@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { caveatsIn } from '#harness/core/faults/caveats';
 import type { FaultSpec } from '#harness/core/faults/faults';
-import { currentRevision } from '#harness/core/model/revision';
 import { nodeProgram } from '../../node/program.ts';
 import { writeProject } from '../../node/testing/project.ts';
 import { deployed, ms, startToy } from '../testing/toy-system.ts';
@@ -20,7 +19,7 @@ test.each([
     for (const path of ['/data/log', '/tmp/log-1']) fs.${write}(path, 'entry'), fs.readFileSync(path);
     setInterval(() => {}, 1000);`;
   const api = deployed(nodeProgram(writeProject({ 'main.cjs': source })), { dataFolder: '/data' });
-  const { cluster, play, history } = await startToy({ programs: { api }, revision: currentRevision });
+  const { cluster, play, history } = await startToy({ programs: { api } });
   await play(async () => {
     await cluster.sleep(100 * ms);
     await (await cluster.inject(fault)).heal();

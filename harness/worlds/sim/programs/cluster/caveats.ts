@@ -1,7 +1,6 @@
 /** Records what limits the proof of a simulated run. */
 import { caveatNote } from '#harness/core/faults/caveats';
 import { serviceOf } from '#harness/core/faults/topology';
-import { runsWith } from '#harness/core/model/revision';
 import type { NodeEvent, NodeId } from '#harness/core/model/types';
 import type { WorldOptions } from '#harness/core/model/world';
 import { ignoredPathsOf, maxNamedFiles, mayHoldData, outsideCaveat } from '#harness/worlds/common/outside-files';
@@ -46,7 +45,7 @@ export function createCaveats(options: WorldOptions, clients: Clients, { mask }:
       note(node, caveat);
     },
     lacked(node, what) {
-      if (runsWith('namedGaps', recorder.header)) note(node, `the simulator lacks ${mask(what)}`);
+      note(node, `the simulator lacks ${mask(what)}`);
     },
     record() {
       // Memory is measured at moments of real time, which must not show in the history.

@@ -3,8 +3,7 @@ import type { ActiveFault, Cluster } from '#harness/core/faults/cluster';
 import type { Corruption, FaultTable } from '#harness/core/faults/faults';
 import { formatDuration } from '#harness/core/measure/format';
 import { seconds } from '#harness/core/model/define';
-import { runsWith } from '#harness/core/model/revision';
-import type { Evidence, HistoryHeader, NodeId } from '#harness/core/model/types';
+import type { Evidence, NodeId } from '#harness/core/model/types';
 import { diskFaultKinds, diskFaults } from '../../disk/disk-faults.ts';
 import { combineEvidence, type Injector } from '../../injector.ts';
 import { processFaults, release } from '../../process-faults.ts';
@@ -25,7 +24,6 @@ export const whyNoDisk = ({ id, program }: ProgramHost): string =>
 interface Parts extends Pick<Cluster, 'inspect'> {
   readonly injector: Injector<ProgramHost>;
   readonly clients: Clients;
-  readonly header: HistoryHeader;
   /** See `WorldOptions`. */
   readonly checksLosses: boolean;
   serviceOf(id: NodeId): Service;
@@ -45,9 +43,7 @@ export function programFaults(parts: Parts): FaultTable & Pick<Cluster, 'restart
     power,
     restart,
     'disk-rot': rot,
-  } = processFaults(injector, runsWith('dataFolderPaths', parts.header) ? filesOf : undefined, ({ id }) =>
-    spareOtherFiles(parts.serviceOf(id)),
-  );
+  } = processFaults(injector, filesOf, ({ id }) => spareOtherFiles(parts.serviceOf(id)));
 
   const awaitingRecovery =
     <Fault extends OnNodes>(inject: (fault: Fault) => Promise<ActiveFault>) =>

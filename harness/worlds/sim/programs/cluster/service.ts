@@ -5,7 +5,6 @@ import { StringDecoder } from 'node:string_decoder';
 import type { ProgramChannel } from '#harness/core/client-program/channel';
 import { clientProgramId } from '#harness/core/client-program/model';
 import { unsimulatedNote } from '#harness/core/faults/malfunction';
-import { runsWith } from '#harness/core/model/revision';
 import { type NodeId, substitutionNote } from '#harness/core/model/types';
 import type { WorldOptions } from '#harness/core/model/world';
 import type { SelfCheckCollector } from '#harness/core/self-checks/collector';
@@ -98,7 +97,7 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
     id,
     program,
     aliases: [...(settings.aliases ?? []), ...(settings.hostname === undefined ? [] : [settings.hostname])],
-    limits: runsWith('nodeLimits', recorder.header) ? limitsFor(memoryLimitOf(settings)) : undefined,
+    limits: limitsFor(memoryLimitOf(settings)),
     observer: {
       exited,
       exitedOnRequest(status) {

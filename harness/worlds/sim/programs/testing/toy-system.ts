@@ -82,14 +82,12 @@ export const toyDeployment = (store = { count: 0 }, programs: Deployment['progra
 interface Changes
   extends Partial<Pick<WorldOptions, 'logs' | 'roles' | 'fork'> & KernelOptions & Pick<Target, 'prepare'>> {
   readonly programs?: Readonly<Record<string, DeployedProgram>>;
-  /** Default: 0. */
-  readonly revision?: number;
   readonly system?: Partial<System>;
 }
 
-export async function startToy({ programs, system, prepare, revision, ...options }: Changes = {}) {
+export async function startToy({ programs, system, prepare, ...options }: Changes = {}) {
   const store = { count: 0 };
-  const recorder = createRecorder({ nodes: ['api', 'db'], workload: 'toy', revision } as unknown as HistoryHeader);
+  const recorder = createRecorder({ nodes: ['api', 'db'], workload: 'toy' } as unknown as HistoryHeader);
   const target = { name: 'toy', clientRole: 'node', system: { recordCalls: true, ...system }, prepare } as Target;
   const world = await createProgramWorld(
     { target, variant: {}, roles: toyRoles, seed: 1, recorder, messages: true, ...options },

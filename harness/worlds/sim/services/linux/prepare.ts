@@ -40,7 +40,7 @@ export interface LinuxPrograms {
   deploy(id: NodeId, ofRun: RunOptions): Promise<DeployedProgram>;
 }
 
-type RunOptions = Pick<LinuxOptions, 'logCall' | 'codeWatch' | 'addsNoJvmFlag' | 'readsAssertions'>;
+type RunOptions = Pick<LinuxOptions, 'logCall' | 'codeWatch'>;
 
 interface Prepared {
   readonly container: SystemContainer;

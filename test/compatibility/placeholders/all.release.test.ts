@@ -1,4 +1,0 @@
-import { regeneratesContracts, regeneratesDefaultRuns } from './pinned.ts';
-
-regeneratesDefaultRuns((all) => all);
-regeneratesContracts((all) => all);
