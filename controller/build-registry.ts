@@ -25,7 +25,7 @@ export const loadBuiltInTargets = async (needed: boolean): Promise<Registry['tar
  * @throws HarnessError for any other name collision.
  */
 export function buildRegistry(config: Definitions, builtInTargets: Registry['targets'], nodes?: number): Registry {
-  const { builtIn = true, nemeses = [], workloads = [] } = config;
+  const { builtIn = true, nemeses = [], workloads = [], publicVariables = [] } = config;
   const configFile = { name: 'the config file', nemeses, workloads };
   const listed = Object.values(indexByName('targets', [configFile], () => config.targets));
   const ownTargets = Object.fromEntries(listed.map((target) => [target.name, resized(resolveTarget(target), nodes)]));
@@ -45,7 +45,7 @@ export function buildRegistry(config: Definitions, builtInTargets: Registry['tar
   const unlisted = Object.values(targets).filter(
     (target) => !owners.includes(target) && !extensions.some(({ name }) => name === target.name),
   );
-  return { targets, ...combine([...builtInOwners, ...unlisted, ...owners]) };
+  return { targets, publicVariables, ...combine([...builtInOwners, ...unlisted, ...owners]) };
 }
 
 function resized(target: Target, nodes = target.defaultNodes): Target {

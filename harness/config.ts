@@ -12,6 +12,11 @@ export interface Definitions {
   readonly nemeses?: readonly Nemesis[];
   /** Set to false to leave out the built-in targets. Default: true. */
   readonly builtIn?: boolean;
+  /**
+   * The environment variables whose values may stand in results and replay commands, such as `['BUG']`. Of any other, only the name
+   * is recorded, unless its value is a switch or names an image.
+   */
+  readonly publicVariables?: readonly string[];
   /** Failures to tolerate until a given date. */
   readonly knownFailures?: readonly KnownFailure[];
 }

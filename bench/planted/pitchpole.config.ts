@@ -33,4 +33,4 @@ const service = defineService({
   }),
 });
 
-export default defineConfig({ targets: [service], builtIn: false, world: 'docker' });
+export default defineConfig({ targets: [service], builtIn: false, world: 'docker', publicVariables: ['MUTANT'] });

@@ -6,6 +6,7 @@ import type { Finding } from '../../harness/core/model/finding.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import type { History, HistoryHeader, Provenance } from '../../harness/core/model/types.ts';
 import { variantOf } from '../../harness/core/test/test.ts';
+import { mergeVariables } from '../../harness/core/util/secrets.ts';
 import type { Origin } from '../../harness/run/replay.ts';
 import type { FullRunResult } from '../../harness/run/run.ts';
 import { precedesCorrections } from './corrected.ts';
@@ -79,9 +80,7 @@ export function createReplayCheck(options: ReplayCheckOptions): ReplayCheck {
 
 /** Only a header from containers has the variables that the config file reads, so their absence in the simulator is no difference. */
 const comparable = (header: HistoryHeader, other: HistoryHeader): Provenance =>
-  header.world === 'sim' && other.world !== 'sim'
-    ? { ...header, variables: { ...other.variables, ...header.variables } }
-    : header;
+  header.world === 'sim' && other.world !== 'sim' ? { ...header, ...mergeVariables([other, header]) } : header;
 
 /** True as well if no comparable run was recorded. */
 function hasRecordedHash(

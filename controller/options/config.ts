@@ -82,7 +82,7 @@ function validate(config: unknown, file: string): asserts config is ConfigInput 
   if (typeof config !== 'object' || config === null || Array.isArray(config)) {
     throw invalid('does not export a config as its default', 'Write `export default defineConfig({ … })`.');
   }
-  const keys = [...definitionKeys, 'builtIn', 'knownFailures', ...Object.keys(table)];
+  const keys = [...definitionKeys, 'builtIn', 'publicVariables', 'knownFailures', ...Object.keys(table)];
   const deprecatedKeys = Object.values<Row<unknown>>(table).map(({ former }) => former);
   const unknown = Object.keys(config).find((key) => !keys.includes(key) && !deprecatedKeys.includes(key));
   if (unknown !== undefined) {
@@ -91,6 +91,10 @@ function validate(config: unknown, file: string): asserts config is ConfigInput 
   const fields = config as ConfigInput;
   if (!['boolean', 'undefined'].includes(typeof fields.builtIn)) {
     throw invalid('has a `builtIn` that is not a boolean', 'Write `builtIn: false`, or remove the key.');
+  }
+  const names: unknown = fields.publicVariables ?? [];
+  if (!Array.isArray(names) || !names.every((name) => typeof name === 'string' && /^\w+$/.test(name))) {
+    throw invalid('has `publicVariables` that are not a list of names', "Write `publicVariables: ['MODE']`.");
   }
   const known: unknown = fields.knownFailures ?? [];
   if (!Array.isArray(known) || !known.every(isObject)) {

@@ -1,5 +1,10 @@
-import { expect, test } from 'vitest';
-import { describeProvenance, differences } from './provenance.ts';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { assignments } from '../../harness/core/util/shell.ts';
+import type { Project } from '../lookup.ts';
+import { describeProvenance, differences, provenanceOf } from './provenance.ts';
 
 const image = (name: string, digit: string, ...containers: string[]) => ({
   name,
@@ -38,4 +43,37 @@ test('a mount shows its contents before and after an upgrade', () => {
   expect(describeProvenance([{ linux: { mounts, cpuFeatures: '' } }])['mount /app']).toBe(
     `sha256:${'a'.repeat(64)} (n1); sha256:${'b'.repeat(64)} (n1 after upgrade)`,
   );
+});
+
+function setVariables(variables: Record<string, string>): void {
+  for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
+  onTestFinished(() => void vi.unstubAllEnvs());
+}
+
+test('only a switch or a public variable has its value in a replay command', () => {
+  const variables = {
+    LOGIN: 'scott/tiger',
+    WORD: 'swordfish',
+    CODE: '4711',
+    FIXED: '1',
+    MODE: 'strict',
+    SORT_KEY: 'id',
+  };
+  setVariables(variables);
+  const folder = mkdtempSync(join(tmpdir(), 'pitchpole-variables-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const configFile = join(folder, 'pitchpole.config.ts');
+  writeFileSync(configFile, `const { ${Object.keys(variables)} } = process.env;`);
+  const config = { targets: [{ name: 'kv' }], publicVariables: ['MODE', 'SORT_KEY'] };
+  const provenance = provenanceOf('kv', { config, configFile } as unknown as Project) ?? {};
+  const required = ['CODE', 'LOGIN', 'WORD'].map((name) => `${name}="\${${name}:?}"`);
+  expect(assignments(provenance).sort()).toEqual([...required, 'FIXED=1', 'MODE=strict', 'SORT_KEY=id'].sort());
+});
+
+test('a value that only the earlier run has recorded differs only if it has changed', () => {
+  const now = { ...recorded, variables: {}, unrecorded: ['BUG'] };
+  setVariables({ BUG: 'idempotency' });
+  expect(differences(recorded, now)).toEqual([]);
+  setVariables({ BUG: 'outbox' });
+  expect(differences(recorded, now)).toEqual(['BUG is set, but was idempotency']);
 });

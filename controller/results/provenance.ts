@@ -6,7 +6,7 @@ import type { Finding } from '../../harness/core/model/finding.ts';
 import type { Provenance, UsedImage } from '../../harness/core/model/types.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
-import { mergeVariables, recordVariables } from '../../harness/core/util/secrets.ts';
+import { mergeVariables, recordVariables, withPublicValues } from '../../harness/core/util/secrets.ts';
 import { assignments, shellWord } from '../../harness/core/util/shell.ts';
 import { latestRun, readSuite } from '../../harness/histories/store.ts';
 import type { Project } from '../lookup.ts';
@@ -14,7 +14,8 @@ import type { Project } from '../lookup.ts';
 /** The variables of the config file count for the targets that it defines. Undefined if there is nothing to record. */
 export function provenanceOf(target: string, project: Project, recorded: Provenance = {}): Provenance | undefined {
   const isOwn = project.config.targets?.some(({ name }) => name === target) === true;
-  const variables = mergeVariables([recorded, configVariables(isOwn ? project.configFile : undefined)]);
+  const used = mergeVariables([recorded, configVariables(isOwn ? project.configFile : undefined)]);
+  const variables = withPublicValues(used, project.config.publicVariables ?? [], process.env);
   const provenance = {
     ...defined({ images: recorded.images, linux: recorded.linux, suite: project.suite }),
     ...variables,
@@ -43,6 +44,7 @@ export function describeProvenance(records: readonly (Provenance | undefined)[])
     [...new Set(images.filter((image) => image.name === name).flatMap(({ containers }) => containers))].join(', ');
   const variables = [...new Set(all.flatMap(({ variables = {} }) => assignments({ variables })))];
   const secrets = [...new Set(all.flatMap((record) => record.secrets ?? []))];
+  const unrecorded = [...new Set(all.flatMap((record) => record.unrecorded ?? []))];
   return {
     ...Object.fromEntries(
       images.map(({ name, id, origin }) => [
@@ -53,6 +55,7 @@ export function describeProvenance(records: readonly (Provenance | undefined)[])
     ...describeMounts(all.flatMap(({ linux }) => linux?.mounts ?? [])),
     ...defined({ 'CPU features': all.find(({ linux }) => linux !== undefined)?.linux?.cpuFeatures }),
     ...(variables.length === 0 ? {} : { variables: variables.join(' ') }),
+    ...(unrecorded.length === 0 ? {} : { 'variables (not recorded)': unrecorded.join(' ') }),
     ...(secrets.length === 0 ? {} : { 'secrets (not recorded)': secrets.join(' ') }),
   };
 }
@@ -84,13 +87,24 @@ export function differences(recorded: Provenance, now: Provenance): string[] {
       ([current, ids]) => `the image of ${ids.join(', ')} is ${label(current)}, but was ${label(before)}`,
     );
   });
-  const shown = ({ variables = {}, secrets = [] }: Provenance, name: string): string =>
-    secrets.includes(name) ? 'set' : Object.hasOwn(variables, name) ? shellWord(variables[name] ?? '') : 'not set';
-  const names = [recorded, now].flatMap(({ variables = {}, secrets = [] }) => [...Object.keys(variables), ...secrets]);
-  const variables = [...new Set(names)]
-    .filter((name) => shown(now, name) !== shown(recorded, name))
+  return [...images, ...linuxDifferences(recorded, now), ...variableDifferences(recorded, now)];
+}
+
+function variableDifferences(recorded: Provenance, now: Provenance): string[] {
+  const withoutValue = ({ secrets = [], unrecorded = [] }: Provenance): string[] => [...secrets, ...unrecorded];
+  const namesOf = (record: Provenance): string[] => [...Object.keys(record.variables ?? {}), ...withoutValue(record)];
+  function shown(record: Provenance, name: string): string {
+    if (!namesOf(record).includes(name)) return 'not set';
+    return withoutValue(record).includes(name) ? 'set' : shellWord(record.variables?.[name] ?? '');
+  }
+  function differs(name: string): boolean {
+    if (!namesOf(recorded).includes(name) || !namesOf(now).includes(name)) return true;
+    const before = recorded.variables?.[name];
+    return before !== undefined && before !== (now.variables?.[name] ?? process.env[name]);
+  }
+  return [...new Set([recorded, now].flatMap(namesOf))]
+    .filter(differs)
     .map((name) => `${name} is ${shown(now, name)}, but was ${shown(recorded, name)}`);
-  return [...images, ...linuxDifferences(recorded, now), ...variables];
 }
 
 function linuxDifferences({ linux: recorded }: Provenance, { linux: now }: Provenance): string[] {

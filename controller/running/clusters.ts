@@ -74,9 +74,9 @@ export async function openClusters(
     return { images: await usedImages(run, { engine, progress }, build), ...variables };
   };
   const createWorld: WorldFactory = async (options) => {
-    const { pattern, images, variables, secrets } = options.recorder.header;
+    const { pattern, images, variables, secrets, unrecorded } = options.recorder.header;
     for (const name of [pattern, options.target.name])
-      if (images !== undefined) provenances.set(name, { images, ...defined({ variables, secrets }) });
+      if (images !== undefined) provenances.set(name, { images, ...defined({ variables, secrets, unrecorded }) });
     await removeKept();
     const key = portKeyOf(options);
     const cached = configErrors.get(key);

@@ -28,4 +28,4 @@ const payouts = defineService({
   ],
 });
 
-export default defineConfig({ targets: [payouts], builtIn: false, world: 'docker' });
+export default defineConfig({ targets: [payouts], builtIn: false, world: 'docker', publicVariables: ['BUG'] });

@@ -39,4 +39,4 @@ const shop = defineService({
   },
 });
 
-export default defineConfig({ targets: [shop], builtIn: false, world: 'docker' });
+export default defineConfig({ targets: [shop], builtIn: false, world: 'docker', publicVariables: ['BUG'] });

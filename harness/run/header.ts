@@ -8,6 +8,7 @@ import { isSystem } from '../core/model/target-kinds.ts';
 import type { HistoryHeader, Nanos } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
 import { createRandom } from '../core/util/random.ts';
+import { withPublicValues } from '../core/util/secrets.ts';
 import { checkersOf, type RunConfig } from './run-config.ts';
 import { drawSchedule } from './schedule.ts';
 import { threadsOf } from './script.ts';
@@ -24,7 +25,9 @@ export async function prepareHeader(config: RunConfig, workload: Workload, plan:
   validateFaults(faults, registries.nemeses, { roles, helpers, stubRoutes: target.system?.stubs });
   if (header.programs === true) {
     const { provenanceOf } = await import('../worlds/sim/services/world.ts');
-    return { ...header, ...(await provenanceOf({ target, variant, roles })) };
+    const { variables = {}, secrets = [], unrecorded = [], ...rest } = await provenanceOf({ target, variant, roles });
+    const used = withPublicValues({ variables, secrets, unrecorded }, registries.publicVariables ?? [], process.env);
+    return { ...header, ...rest, ...used };
   }
   return { ...header, ...(await createWorld?.provenance?.({ target, variant, roles, schedule })) };
 }

@@ -13,6 +13,8 @@ import { sabotagesOf } from './clients/sabotage.ts';
 export interface Registries {
   readonly workloads: Readonly<Record<string, Workload>>;
   readonly nemeses: Readonly<Record<string, Nemesis>>;
+  /** That key of the config file. */
+  readonly publicVariables?: readonly string[];
 }
 
 /** The exports of the module that worker threads import. */

@@ -29,7 +29,7 @@ require('node:http').createServer(({ method, url }, response) => {
 const config = `
 import { atMostOnce, defineService } from 'pitchpole';
 const environment = { BUG: process.env.BUG ?? 'none' };
-export default { builtIn: false, workers: 0, ...more, targets: [defineService({
+export default { builtIn: false, publicVariables: ['BUG'], workers: 0, ...more, targets: [defineService({
   name: 'app',
   programs: { store: { entry: 'store.cjs', ports: [80], environment }, api: { entry: 'api.cjs', ports: [80], after: ['store'] } },
   clientNodes: ['api'],

@@ -49,10 +49,10 @@ export const imageRecipe: Shape = shapeOf<ImageRecipe>({
 });
 
 const mount = oneOf({
-  from: shapeOf<HostMount>({ from: 0, to: 0, writable: 0 }),
-  copy: shapeOf<CopyMount>({ copy: 0, to: 0, writable: 0, maxBytes: 0 }),
+  from: shapeOf<HostMount>({ from: 0, to: 0, writable: 0, secret: 0 }),
+  copy: shapeOf<CopyMount>({ copy: 0, to: 0, writable: 0, secret: 0, maxBytes: 0 }),
   volume: shapeOf<VolumeMount>({ volume: 0, to: 0, writable: 0, noCopy: 0, subpath: 0 }),
-  content: shapeOf<FileMount>({ content: 0, to: 0, writable: 0, mode: 0, uid: 0, gid: 0 }),
+  content: shapeOf<FileMount>({ content: 0, to: 0, writable: 0, secret: 0, mode: 0, uid: 0, gid: 0 }),
 });
 const hook = shapeOf<Hook>({ command: 0, environment: 0, user: 0, workingFolder: 0 });
 const imageBuild = shapeOf<ImageBuild>({

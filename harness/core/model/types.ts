@@ -383,15 +383,21 @@ export const emptyRootId = 'empty root';
 /** Names such images, separated by commas, so that a replay leaves them out too. */
 export const emptyRootVariable = 'PITCHPOLE_EMPTY_ROOT';
 
+/** The environment variables that the Compose files or the config file read. */
+export interface RecordedVariables {
+  /** Those whose values cannot be a secret, or that the config lists in `publicVariables`. */
+  readonly variables?: Readonly<Record<string, string>>;
+  /** The names of those that are known to hold secrets. Their values are masked wherever they appear. */
+  readonly secrets?: readonly string[];
+  /** The names of all others. */
+  readonly unrecorded?: readonly string[];
+}
+
 /** What a real system was started from, apart from the project's files. Absent in older histories and results. */
-export interface Provenance {
+export interface Provenance extends RecordedVariables {
   readonly images?: readonly UsedImage[];
   /** Set if the simulator ran Linux programs. A mount's `name` is its path in the container, and its `id` a digest of its files. */
   readonly linux?: { readonly mounts: readonly UsedImage[]; readonly cpuFeatures: string };
-  /** The environment variables that the Compose files or the config file read, except secrets. */
-  readonly variables?: Readonly<Record<string, string>>;
-  /** The names of the variables that hold secrets. Their values are never recorded. */
-  readonly secrets?: readonly string[];
   /** The command after `--`, for a shell and without its secrets. It is only ever shown. */
   readonly suite?: string;
 }

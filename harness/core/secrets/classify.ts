@@ -11,7 +11,8 @@ const secretOnlyAs: Readonly<Record<NameContext, RegExp>> = {
   field: /(?<![a-z])(pw|(db|smtp|auth)_pass)$/i,
   header: /(^|-)(auth|signature|session|csrf|xsrf)(-|$)|(?<!idempotency|partition|routing)-key$/i,
   parameter: /^(auth|sig|session|sid|pass|pw)$|signature$/i,
-  variable: /private|webhook|licen[cs]e|(?<![a-z])(pass|pw|pin|keys?|auth|bearer|salt|pepper|sig|dsn)(?![a-z])/i,
+  variable:
+    /private|webhook|passcode|creds|encryption[_-]?key|(?<!old)pwd$|pw$|licen[cs]e|(?<![a-z])(pass|pw|pin|keys?|auth|bearer|salt|pepper|sig|dsn)(?![a-z])/i,
 };
 /** `TOKEN_TTL` is a setting about a secret, not a secret. */
 const setting = /[_.-](ttl|timeout|ms|seconds|count|size|mode|method|enabled|disabled)$/i;
@@ -32,6 +33,18 @@ export const isSwitch = (value: string): boolean =>
 
 /** A word, a number or a few characters, which also occur by chance. */
 export const isOrdinary = (value: string): boolean => /^(.{0,5}|[A-Za-z][a-z]{1,9}|[A-Z]{1,10}|[\d.]+)$/.test(value);
+
+/** A lower limit would hide words such as `e2e` and `http2`. */
+const minPasswordLength = 6;
+const interpreter = /^python\d$/;
+
+/** Whether a text has a word of letters and digits, such as `hunter2`. */
+export const mayHavePassword = (text: string): boolean =>
+  text
+    .split(/[^a-z\d]/i)
+    .some(
+      (word) => word.length >= minPasswordLength && /\d/.test(word) && /[a-z]/i.test(word) && !interpreter.test(word),
+    );
 
 /** Returns the text to put in the place of a secret. */
 export type Replacer = (secret: string) => string;

@@ -1,7 +1,7 @@
 /** Writes a user's command so that a report can show it. When in doubt, a word is a secret. */
 import { learnVariables } from '../util/secrets.ts';
 import { shellWord } from '../util/shell.ts';
-import { isSecretName, secretsInVariable } from './classify.ts';
+import { isSecretName, mayHavePassword, secretsInVariable } from './classify.ts';
 import { createSecrets } from './secrets.ts';
 
 /** As in `curl -u ann:pw`, `mysql -ppw` and `redis-cli -a pw`. */
@@ -9,11 +9,7 @@ const credentialFlag = /^(-[abpu]|--user)$/;
 /** The flag and its value in one word, as in `-ppw` or the script `curl -u ann:pw …`. */
 const withCredentials = /(^|\s)(-[pu]\s*|--user[\s=])\S/;
 const flag = /^-[\w-]+$/;
-const punctuation = /[^a-z\d]/i;
 const shellVariable = /^[a-z]\w*$/i;
-/** A lower limit would hide words such as `e2e` and `http2`. */
-const minPasswordLength = 6;
-const interpreter = /^python\d$/;
 
 /**
  * A word with a secret becomes a variable, without which the shell refuses the command: the one that holds it, or `SUITE_WORD_<n>`.
@@ -31,7 +27,7 @@ export function shownCommand(
     if (isFile(word)) return false;
     const isLabelled = credentialFlag.test(before) || (flag.test(before) && isSecretName(before));
     const hasSecret = secrets.mask(word) !== word || secretsInVariable('', word).length > 0;
-    return isLabelled || hasSecret || withCredentials.test(word) || word.split(punctuation).some(mayBePassword);
+    return isLabelled || hasSecret || withCredentials.test(word) || mayHavePassword(word);
   }
   const shown = words.map((word, index) => {
     if (!isSecret(word, words[index - 1])) return shellWord(word);
@@ -40,7 +36,3 @@ export function shownCommand(
   });
   return shown.join(' ');
 }
-
-/** Letters with digits, such as `hunter2`. */
-const mayBePassword = (part: string): boolean =>
-  part.length >= minPasswordLength && /\d/.test(part) && /[a-z]/i.test(part) && !interpreter.test(part);

@@ -42,6 +42,7 @@ export function escapesOf(text: string): readonly string[] {
       ...[text, ...json].flatMap(sqlForms),
       ...urlForms(text),
       ...htmlForms(text),
+      text.replaceAll(' ', '+'),
     ]),
   ];
 }

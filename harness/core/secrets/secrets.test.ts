@@ -77,3 +77,21 @@ it.each(['', 'ann:', 'anna:', 'annie:'])('masks a secret in base64 after "%s"', 
     expect(shown).toMatch(/^\w{0,8}\*{3}[\w=]{0,4}$/);
   }
 });
+
+it.each([
+  ["Go's PathEscape", 'Tr0ub@4%2Fd%C3%B6r%20x'],
+  ['lower case', 'Tr0ub%404%2fd%c3%b6r x'],
+  ['a form', 'Tr0ub@4%2Fdör+x'],
+  ['every character', '%54%72%30%75%62%40%34%2F%64%C3%B6%72%20%78'],
+  ['a URL inside a URL', 'Tr0ub%25404%252Fd%25C3%25B6r%2520x'],
+])('masks a secret with the percent-encoding of %s', (_, encoded) => {
+  const { learn, mask } = createSecrets();
+  learn('Tr0ub@4/dör x');
+  expect(mask(`100% of /a%20b/${encoded}/%7E${encoded}%20`)).toBe('100% of /a%20b/***/%7E***%20');
+});
+
+it.each(['Tr0…', 'Tr0ub@4…', 'Tr0ub%40…', 'Tr0ub@4%2Fd%C3…'])('masks a secret that was cut off as %s', (start) => {
+  const { learn, mask } = createSecrets();
+  learn('Tr0ub@4/dör x');
+  expect(mask(`wrong login ${start}`)).toMatch(/^wrong login \*{3}(%C3)?…$/);
+});

@@ -1,10 +1,11 @@
 /** Finds any of many values in one pass. A regular expression would have to be compiled again for each new value. */
 import { isOrdinary, type Replacer } from './classify.ts';
+import { findInDecoded, type Span } from './percent-encoding.ts';
 
 export interface ValueSet {
   /** Returns whether the value was added. */
   add(value: string): boolean;
-  /** Replaces each value, and the start of one that was cut off with `…`. The longest match wins. */
+  /** Replaces each value, also if it is percent-encoded, and the start of one that was cut off with `…`. The longest match wins. */
   replace(text: string, replacer: Replacer): string;
 }
 
@@ -25,7 +26,7 @@ export function createValueSet(): ValueSet {
   const lengthAt = (text: string, at: number, cutAt: number): number => {
     const group = groups.get(hashAt(text, at));
     if (group === undefined) return 0;
-    const start = cutAt - at >= minSubstringLength ? text.slice(at, cutAt) : undefined;
+    const start = cutAt - at >= minLength ? text.slice(at, cutAt) : undefined;
     let longest = start !== undefined && group.values.some((value) => value.startsWith(start)) ? start.length : 0;
     for (const length of group.lengths) {
       const value = text.slice(at, at + length);
@@ -33,6 +34,18 @@ export function createValueSet(): ValueSet {
     }
     return longest;
   };
+  function find(text: string): Span[] {
+    const spans: Span[] = [];
+    let cutAt = text.indexOf('…');
+    for (let at = 0; at + minLength <= text.length; at++) {
+      if (cutAt >= 0 && cutAt < at) cutAt = text.indexOf('…', at);
+      const length = lengthAt(text, at, cutAt);
+      if (length === 0) continue;
+      spans.push({ from: at, to: at + length });
+      at += length - 1;
+    }
+    return spans;
+  }
   return {
     add(value) {
       if (value.length < minLength || all.size >= maxValues || all.has(value)) return false;
@@ -45,14 +58,13 @@ export function createValueSet(): ValueSet {
     },
     replace(text, replacer) {
       if (all.size === 0) return text;
-      let [result, copied, cutAt] = ['', 0, text.indexOf('…')];
-      for (let at = 0; at + minLength <= text.length; at++) {
-        if (cutAt >= 0 && cutAt < at) cutAt = text.indexOf('…', at);
-        const length = lengthAt(text, at, cutAt);
-        if (length === 0) continue;
-        result += text.slice(copied, at) + replacer(text.slice(at, at + length));
-        copied = at + length;
-        at = copied - 1;
+      const spans = [...find(text), ...(text.includes('%') ? findInDecoded(text, find) : [])];
+      let [result, copied] = ['', 0];
+      for (const { from, to } of spans.sort((a, b) => a.from - b.from || b.to - a.to)) {
+        if (to <= copied) continue;
+        const start = Math.max(from, copied);
+        result += text.slice(copied, start) + replacer(text.slice(start, to));
+        copied = to;
       }
       return result + text.slice(copied);
     },

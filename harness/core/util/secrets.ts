@@ -1,6 +1,6 @@
-/** Separates the environment variables that a report may show from secrets. When in doubt, a variable is a secret. */
-import type { Provenance } from '../model/types.ts';
-import { isSecretName, secretsInVariable } from '../secrets/classify.ts';
+/** Decides which environment variables a report may show. A value is recorded only if it cannot be a secret. */
+import type { RecordedVariables } from '../model/types.ts';
+import { isSecretName, isSwitch, secretsInVariable } from '../secrets/classify.ts';
 import type { Secrets } from '../secrets/secrets.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -15,11 +15,8 @@ export interface VariableUse {
   readonly as?: 'secret' | 'image';
 }
 
-/** The used variables that `environment` sets: the values of ordinary ones, and the names of secrets. */
-export function recordVariables(
-  uses: readonly VariableUse[],
-  environment: Environment,
-): Pick<Provenance, 'variables' | 'secrets'> {
+/** The used variables that `environment` sets: the values of switches and image names, and the names of all others. */
+export function recordVariables(uses: readonly VariableUse[], environment: Environment): RecordedVariables {
   const entries = [...new Set(uses.map(({ name }) => name))].sort().flatMap((name) => {
     const value = environment[name];
     return typeof value === 'string' && /^[a-z_]\w*$/i.test(name) && !machineVariable.test(name)
@@ -36,11 +33,25 @@ export function recordVariables(
   );
   const containsSecret = (value: string) => known.some(([, secret]) => secret.length >= 6 && value.includes(secret));
   const secrets = entries.filter((entry) => known.includes(entry) || containsSecret(entry[1])).map(([name]) => name);
-  const variables = entries.filter(([name]) => !secrets.includes(name));
-  return {
-    ...(variables.length === 0 ? {} : { variables: Object.fromEntries(variables) }),
-    ...(secrets.length === 0 ? {} : { secrets }),
-  };
+  const others = entries.filter(([name]) => !secrets.includes(name));
+  const variables = others.filter(([name, value]) => isSwitch(value) || isUsedAs(name, 'image'));
+  const unrecorded = others.filter((entry) => !variables.includes(entry)).map(([name]) => name);
+  return recordOf(variables, secrets, unrecorded);
+}
+
+/** Adds the values of the used variables that the config calls public. */
+export function withPublicValues(
+  { variables = {}, secrets = [], unrecorded = [] }: RecordedVariables,
+  publicNames: readonly string[],
+  environment: Environment,
+): RecordedVariables {
+  const isPublic = (name: string): boolean => publicNames.includes(name);
+  const added = [...secrets, ...unrecorded].filter(isPublic).map((name) => [name, environment[name] ?? ''] as const);
+  return recordOf(
+    [...Object.entries(variables), ...added],
+    secrets.filter((name) => !isPublic(name)),
+    unrecorded.filter((name) => !isPublic(name)),
+  );
 }
 
 /** @param listed the variables that `recordVariables` found to be secrets, perhaps only by their use */
@@ -54,13 +65,25 @@ export function learnVariables(secrets: Secrets, environment: Environment, liste
 }
 
 /** Combines several records. A variable that is a secret in one of them is a secret. */
-export function mergeVariables(records: readonly Provenance[]): Pick<Provenance, 'variables' | 'secrets'> {
+export function mergeVariables(records: readonly RecordedVariables[]): RecordedVariables {
   const secrets = [...new Set(records.flatMap((record) => record.secrets ?? []))].sort();
   const variables = records
     .flatMap((record) => Object.entries(record.variables ?? {}))
     .filter(([name]) => !secrets.includes(name));
+  const unrecorded = [...new Set(records.flatMap((record) => record.unrecorded ?? []))]
+    .filter((name) => !secrets.includes(name) && !variables.some(([recorded]) => recorded === name))
+    .sort();
+  return recordOf(variables, secrets, unrecorded);
+}
+
+function recordOf(
+  variables: readonly (readonly [string, string])[],
+  secrets: readonly string[],
+  unrecorded: readonly string[],
+): RecordedVariables {
   return {
     ...(variables.length === 0 ? {} : { variables: Object.fromEntries(variables) }),
     ...(secrets.length === 0 ? {} : { secrets }),
+    ...(unrecorded.length === 0 ? {} : { unrecorded }),
   };
 }

@@ -7,10 +7,10 @@ export const shellWord = (text: string): string =>
   /^[\w@%+:,./-][\w@%+=:,./-]*$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 
 /**
- * The words that set a run's variables in front of a command. For a secret, the shell stops with its name unless it is set. A path
- * inside `folder` starts from the current directory instead.
+ * The words that set a run's variables in front of a command. If a value was not recorded, the shell stops with the name unless
+ * it is set. A path inside `folder` starts from the current directory instead.
  */
-export function assignments({ variables = {}, secrets = [] }: Provenance, folder?: string): string[] {
+export function assignments({ variables = {}, secrets = [], unrecorded = [] }: Provenance, folder?: string): string[] {
   const isInside = (value: string): boolean => folder !== undefined && `${value}/`.startsWith(`${folder}/`);
   const quote = (value: string): string =>
     isInside(value)
@@ -18,7 +18,7 @@ export function assignments({ variables = {}, secrets = [] }: Provenance, folder
       : printableWord(value);
   return [
     ...Object.entries(variables).map(([name, value]) => `${name}=${quote(value)}`),
-    ...secrets.map((name) => `${name}="\${${name}:?}"`),
+    ...[...unrecorded, ...secrets].map((name) => `${name}="\${${name}:?}"`),
   ];
 }
 

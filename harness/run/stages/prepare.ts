@@ -11,6 +11,7 @@ import type { Target, Workload, WorkloadPlan } from '../../core/model/target.ts'
 import { isSystem } from '../../core/model/target-kinds.ts';
 import type { HistoryHeader, NodeId } from '../../core/model/types.ts';
 import type { Checker } from '../../core/model/verdict.ts';
+import { mayHavePassword } from '../../core/secrets/classify.ts';
 import type { Secrets } from '../../core/secrets/secrets.ts';
 import { learnArguments } from '../../core/secrets/tool.ts';
 import { HarnessError, SimulationRefusal } from '../../core/util/errors.ts';
@@ -127,8 +128,9 @@ function refuseUnknownNemeses({ target, scenario, schedule, registries }: RunCon
 
 /** Clients may pass on any variable of our own environment. */
 function learnSecrets(secrets: Secrets, header: HistoryHeader): void {
-  const { target, nodes, images = [], secrets: listed } = header;
-  learnVariables(secrets, process.env, listed);
+  const { target, nodes, images = [], secrets: listed = [], unrecorded = [] } = header;
+  const doubtful = unrecorded.filter((name) => mayHavePassword(process.env[name] ?? ''));
+  learnVariables(secrets, process.env, [...listed, ...doubtful]);
   // A tag may be a commit hash, which looks like a token.
   const tags = images.flatMap(({ name }) => name.split(':'));
   for (const name of [target, ...nodes, ...nodes.map(serviceOf), ...tags]) secrets.exempt(name);

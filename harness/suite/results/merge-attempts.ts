@@ -41,7 +41,11 @@ const labelOf = ({ id, findings }: ShardResult): string =>
 /** A retry may have other variables, such as the number of its job, so they matter only if a failure would be lost. */
 function refuseOtherJob(earlier: ShardResult, latest: ShardResult): void {
   const setupOf = ({ environment, findings }: ShardResult, index: number): string =>
-    JSON.stringify([environment.command, findings[index]?.provenance?.variables]);
+    JSON.stringify([
+      environment.command,
+      findings[index]?.provenance?.variables,
+      findings[index]?.provenance?.unrecorded,
+    ]);
   const lost = earlier.findings.find(
     ({ outcome }, index) => outcome === 'FAIL' && setupOf(earlier, index) !== setupOf(latest, index),
   );

@@ -19,18 +19,18 @@ export function learnContainer(secrets: Secrets, container: SecretSources, folde
   const { environment = {}, command = [], entrypoint = [], mounts = [], build } = container;
   learnVariables(secrets, { ...build?.args, ...environment });
   for (const value of secretsInText([...entrypoint, ...command].join(' '))) secrets.learn(value, 'command');
-  const learnFile = (path: string, read: () => string): void => {
+  const learnFile = (path: string, read: () => string, isSecret = false): void => {
     if (envFile.test(basename(path))) learnVariables(secrets, parseEnv(read()) as Record<string, string>);
-    else if (path.startsWith('/run/secrets/')) secrets.learn(read(), basename(path));
+    if (isSecret || path.startsWith('/run/secrets/')) secrets.learn(read(), basename(path));
   };
-  const learnPath = (source: string | URL, to: string): void => {
+  const learnPath = (source: string | URL, to: string, isSecret?: boolean): void => {
     const path = source instanceof URL ? fileURLToPath(source) : source;
-    for (const name of namesIn(path)) learnFile(join(to, name), () => textOf(join(path, name)));
+    for (const name of namesIn(path)) learnFile(join(to, name), () => textOf(join(path, name)), isSecret);
   };
   for (const folder of new Set(['.', build?.context ?? '.', ...folders])) learnPath(folder, '/');
   for (const mount of mounts) {
-    if ('content' in mount) learnFile(mount.to, () => mount.content);
-    else if (!('volume' in mount)) learnPath('from' in mount ? mount.from : mount.copy, mount.to);
+    if ('content' in mount) learnFile(mount.to, () => mount.content, mount.secret);
+    else if (!('volume' in mount)) learnPath('from' in mount ? mount.from : mount.copy, mount.to, mount.secret);
   }
 }
 

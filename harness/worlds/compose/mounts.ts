@@ -132,8 +132,9 @@ function guessData(uses: readonly VolumeUse[], { build, working_dir }: Service):
 function fileMount(kind: 'secrets' | 'configs', use: FileUse, { project, variables, refuse }: MountContext): Mount {
   const to = posix.resolve(kind === 'secrets' ? '/run/secrets' : '/', use.target ?? use.source);
   const { file, content, environment } = project[kind]?.[use.source] ?? {};
-  if (file !== undefined) return { from: file, to, writable: false };
+  const secrecy = kind === 'secrets' && !to.startsWith('/run/secrets/') && { secret: true };
+  if (file !== undefined) return { from: file, to, writable: false, ...secrecy };
   const text = environment === undefined ? (content ?? '') : variables[environment];
   if (text === undefined) refuse(`\`${kind}.${use.source}\`, whose variable ${environment} is not set`);
-  return { content: text ?? '', to, ...defined({ mode: use.mode, uid: use.uid, gid: use.gid }) };
+  return { content: text ?? '', to, ...secrecy, ...defined({ mode: use.mode, uid: use.uid, gid: use.gid }) };
 }

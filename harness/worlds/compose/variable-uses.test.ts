@@ -2,6 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, afterEach, expect, test, vi } from 'vitest';
+import { createSecrets } from '../../core/secrets/secrets.ts';
+import { learnContainer } from '../common/container-secrets.ts';
 import { composeFile } from './compose-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-variables-'));
@@ -61,9 +63,9 @@ secrets: { token: { environment: CONTENT } }`;
     MYSQL: 'app:pw@tcp(db)/shop',
     OPAQUE: 'Zm9vYmFyYmF6cXV4MTIzNDU2',
   };
-  const variables = { DB_HOST: 'db', KEYSPACE: 'shop', TOKEN_TTL: '5s', PLAIN_URL: 'redis://redis:6379/0' };
-  expect(recorded({ 'compose.yaml': compose }, { ...secrets, ...variables })).toEqual({
-    variables,
+  const others = { DB_HOST: 'db', KEYSPACE: 'shop', TOKEN_TTL: '5s', PLAIN_URL: 'redis://redis:6379/0' };
+  expect(recorded({ 'compose.yaml': compose }, { ...secrets, ...others })).toEqual({
+    unrecorded: Object.keys(others).sort(),
     secrets: Object.keys(secrets).sort(),
   });
 });
@@ -72,4 +74,19 @@ test('the project name is recorded if it comes from the folder and names an imag
   const variables = { COMPOSE_PROJECT_NAME: basename(folder).toLowerCase() };
   expect(recorded({ 'compose.yaml': 'services: { api: { build: . } }' }, {})).toEqual({ variables });
   expect(recorded({ 'compose.yaml': 'name: shop\nservices: { api: { build: . } }' }, {})).toBeUndefined();
+});
+
+test('a secret is masked wherever it is mounted, and a config is not', () => {
+  const compose = `
+services:
+  api:
+    image: shop
+    secrets: [{ source: a, target: /etc/login }, { source: b, target: /app/other }]
+    configs: [c]
+secrets: { a: { file: login.txt }, b: { environment: CONTENT } }
+configs: { c: { content: plain-settings } }`;
+  recorded({ 'compose.yaml': compose, 'login.txt': 'correct-horse\n' }, { CONTENT: 'battery-staple' });
+  const secrets = createSecrets();
+  learnContainer(secrets, composeFile(join(folder, 'compose.yaml')).container('api', ['api'], {}));
+  expect(secrets.mask('correct-horse battery-staple plain-settings')).toBe('*** *** plain-settings');
 });

@@ -1,6 +1,6 @@
 /** The settings of one container in the `docker` world, written by hand or derived from a Compose file. */
 
-import type { Nanos, NodeId, Provenance } from '../types.ts';
+import type { Nanos, NodeId, RecordedVariables } from '../types.ts';
 import type { ComposeOrigin } from './docker-calls.ts';
 import type { RuntimeOptions } from './runtime-options.ts';
 
@@ -75,7 +75,7 @@ export interface SystemContainer {
   /** How the container differs from its definition. Each sentence is printed once. `composeFile` sets this. */
   readonly notices?: readonly string[];
   /** The variables of pitchpole's own environment that these settings depend on, for replays. `composeFile` sets this. */
-  readonly resolvedWith?: Pick<Provenance, 'variables' | 'secrets'>;
+  readonly resolvedWith?: RecordedVariables;
   /** The container of the Compose project that this one stands for. `composeFile` sets this. */
   readonly origin?: ComposeOrigin;
 }
@@ -148,8 +148,13 @@ interface MountPoint {
   readonly writable?: boolean;
 }
 
+interface MountWithContent extends MountPoint {
+  /** Mask the file's content in all output, as that of a Compose secret. Default: true only in `/run/secrets`. */
+  readonly secret?: boolean;
+}
+
 /** A file or folder of the host, read-only. With `writable`, it is the same as `copy`. */
-export interface HostMount extends MountPoint {
+export interface HostMount extends MountWithContent {
   /** A string is relative to the working directory. `new URL('./file', import.meta.url)` is relative to the config file. */
   readonly from: string | URL;
 }
@@ -158,7 +163,7 @@ export interface HostMount extends MountPoint {
  * A copy of a file or folder of the host, made for each run. Containers that copy the same path share the copy, unless it is their
  * `dataFolder`. A path that does not exist gives an empty folder.
  */
-export interface CopyMount extends MountPoint {
+export interface CopyMount extends MountWithContent {
   readonly copy: string | URL;
   /** The run is refused if the source is larger. Default: 1 GiB. */
   readonly maxBytes?: number;
@@ -174,7 +179,7 @@ export interface VolumeMount extends MountPoint {
 }
 
 /** A file with the given text. */
-export interface FileMount extends MountPoint {
+export interface FileMount extends MountWithContent {
   readonly content: string;
   /** Default: 0o444. */
   readonly mode?: number;
