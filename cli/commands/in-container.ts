@@ -11,6 +11,7 @@ import type { ImageRecipe } from '../../harness/core/model/target.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
 import { connectEngine, requireEngine } from '../../harness/worlds/docker/engine/engine.ts';
 import { targetImage } from '../../harness/worlds/docker/images/images.ts';
+import { ownContainerVariable } from '../../harness/worlds/sim/lockstep/requirements.ts';
 import { openCache } from '../../harness/worlds/sim/native/cache.ts';
 
 /** The esbuild in `node_modules` may be built for macOS. */
@@ -48,6 +49,7 @@ export async function inContainer(context: Context, words: readonly string[]): P
     ...[folder, cache].map((path) => `--volume=${path}:${path}`),
     ...installationFolders(folder).map((path) => `--volume=${path}:${path}:ro`),
     ...[...passed, `XDG_CACHE_HOME=${cache}`, `ESBUILD_BINARY_PATH=${linuxEsbuild}`].map((text) => `--env=${text}`),
+    `--env=${ownContainerVariable}=1`,
     ...[image, 'sh', '-c', supervise, 'sh', 'node', ...process.execArgv, main, ...words],
   ];
   // Detached, so that the terminal's Ctrl-C does not arrive a second time through the client.

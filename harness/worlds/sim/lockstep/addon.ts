@@ -20,6 +20,8 @@ export interface Addon {
   signal(server: Handle, signal: number): void;
   /** No other call may follow. */
   kill(server: Handle): void;
+  /** Negative if the servers cannot be confined. */
+  landlockVersion(): number;
 }
 
 export const connectionFlag = { ended: 1, reset: 2, congested: 4 } as const;

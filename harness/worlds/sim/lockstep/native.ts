@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Build, compiled } from '../native/compile.ts';
 import type { Addon } from './addon.ts';
-import { containerOffer, requireGlibc } from './requirements.ts';
+import { containerOffer, requireConfinement, requireGlibc } from './requirements.ts';
 
 export interface Native {
   readonly addon: Addon;
@@ -37,8 +37,10 @@ export function loadNative(): Promise<Native> {
 
 async function load(): Promise<Native> {
   const folder = await compiled(lockstepBuild, requireGlibc());
+  const addon = createRequire(import.meta.url)(join(folder, 'addon.node')) as Addon;
+  requireConfinement(addon.landlockVersion());
   return {
-    addon: createRequire(import.meta.url)(join(folder, 'addon.node')) as Addon,
+    addon,
     serverLibrary: join(folder, 'server.so'),
     setupLibrary: join(folder, 'setup.so'),
   };

@@ -19,13 +19,6 @@ export interface PostgresSetup {
 
 const scriptFolder = '/docker-entrypoint-initdb.d';
 
-/** What lets a script run programs, or use files and variables: psql's commands, its backquotes, and COPY. */
-const machineCommands = [
-  /^\s*(\\(?:!|(?:i|ir|include|include_relative|o|out|copy|getenv)\b))/m,
-  /^\s*(\\\w+) .*`/m,
-  /\b((?:TO|FROM)\s+PROGRAM)\s+'/i,
-];
-
 export function postgresSetup({ env = {}, mounts }: ServerOptions): PostgresSetup {
   const variable = (name: string): string => {
     const file = env[`${name}_FILE`];
@@ -72,9 +65,6 @@ function readScript(mounts: ServerOptions['mounts'], name: string): PostgresSetu
   if (!/\.sql(\.gz)?$/.test(name)) return [];
   const bytes = readMounted(mounts, path);
   const sql = (name.endsWith('.gz') ? gunzipSync(bytes) : bytes).toString();
-  const command = machineCommands.map((pattern) => pattern.exec(sql)?.[1]).find((match) => match !== undefined);
-  if (command !== undefined)
-    throw unsupported(what, `its \`${command}\` would reach this machine instead of a container`);
   return [{ name, sql }];
 }
 

@@ -145,7 +145,13 @@ function startTool(
   const libraryFd = openSync(library, 'r');
   const child = spawn(path, args, {
     cwd,
-    env: { ...config.env, LANG: setup.locale, PGPASSWORD: setup.password, LD_PRELOAD: '/proc/self/fd/3' },
+    env: {
+      ...config.env,
+      LANG: setup.locale,
+      PGPASSWORD: setup.password,
+      LOCKSTEP_TOOL: name,
+      LD_PRELOAD: '/proc/self/fd/3',
+    },
     stdio: ['pipe', 'ignore', 'pipe', libraryFd],
     uid: serverUser,
     gid: serverUser,
@@ -171,7 +177,7 @@ function startTool(
       throw new HarnessError({
         code: 'bad-input',
         message: `${what} failed while PostgreSQL ${binary.version} was being prepared: ${reason.replace(/\s+/g, ' ')}.`,
-        hint: 'Check the settings and the init scripts. Locales and extensions must be installed on this machine.',
+        hint: 'Check the settings and the init scripts. In the simulator, those cannot use other files, programs or the network (`-w docker` allows that), and locales and extensions must be installed on this machine.',
       });
     },
   };

@@ -1,4 +1,4 @@
-/** Finds what lockstep needs on this machine: Linux with glibc, and the servers. */
+/** Finds what lockstep needs on this machine: Linux with glibc and Landlock, and the servers. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,6 +15,9 @@ export interface ServerBinary {
 export const containerOffer =
   'Or run the same simulation inside one Linux container: `pitchpole in-container run -w sim`.';
 
+/** `pitchpole in-container` sets it. That container has no network, and of this machine's files only the project. */
+export const ownContainerVariable = 'LOCKSTEP_IN_OWN_CONTAINER';
+
 /** Older versions collect statistics over UDP. */
 const oldestPostgres = 15;
 
@@ -30,6 +33,14 @@ export function requireGlibc(): string {
   throw missing(
     `PostgreSQL and Redis run in the simulator only on Linux with glibc, and this machine ${system}.`,
     'Use a machine with Debian, Ubuntu or Fedora.',
+  );
+}
+
+export function requireConfinement(landlockVersion: number): void {
+  if (landlockVersion > 0 || process.env[ownContainerVariable] === '1') return;
+  throw missing(
+    "The simulator keeps PostgreSQL and Redis away from this machine's files with Landlock, which this kernel or container does not offer.",
+    'Use Linux 5.13 or later with Landlock turned on, or run on containers with `-w docker`.',
   );
 }
 

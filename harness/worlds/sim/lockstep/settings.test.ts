@@ -7,7 +7,7 @@ import { lockstepBuild } from './native.ts';
 import { postgresConfig } from './postgres-config.ts';
 import { postgresSetup } from './postgres-setup.ts';
 import { redisConfig } from './redis-config.ts';
-import { findRedis, versionDifferences } from './requirements.ts';
+import { findRedis, requireConfinement, versionDifferences } from './requirements.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-settings-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -61,17 +61,19 @@ describe("a PostgreSQL container's settings", () => {
     expect(() => postgresSetup({})).toThrow('no superuser password');
   });
 
-  it.each([
-    ['init.sh', 'true', 'only .sql and .sql.gz files can run'],
-    ['init.sql', 'SELECT 1;\n\\! true', 'its `\\!` would reach this machine'],
-    ['secret.sql', '\\set password `echo $PASSWORD`', 'its `\\set` would reach this machine'],
-  ])('refuses the init script %s', (name, content, message) => {
-    const mounts = { [`/docker-entrypoint-initdb.d/${name}`]: file(name, content) };
-    expect(() => postgresSetup({ env: { POSTGRES_PASSWORD: 'x' }, mounts })).toThrow(message);
+  it('refuses an init script that is not SQL', () => {
+    const mounts = { '/docker-entrypoint-initdb.d/init.sh': file('init.sh', 'true') };
+    expect(() => postgresSetup({ env: { POSTGRES_PASSWORD: 'x' }, mounts })).toThrow(
+      'only .sql and .sql.gz files can run',
+    );
   });
 });
 
 describe('the requirements', () => {
+  it('refuses to run servers that it cannot confine', () => {
+    expect(() => requireConfinement(-1)).toThrow('Landlock');
+  });
+
   it('offers the container if the compiler or a server is missing', () => {
     for (const name of ['PATH', 'CC', 'PITCHPOLE_REDIS']) vi.stubEnv(name, '');
     const offer = expect.objectContaining({ code: 'missing', hint: expect.stringContaining('in-container') });

@@ -1,4 +1,5 @@
 // The functions that JavaScript calls. `../../addon.ts` documents them.
+#include "../common/landlock.h"
 #include "node-api.h"
 #include "server.h"
 #include <stdlib.h>
@@ -67,6 +68,8 @@ static void finalize(napi_env env, void *server, void *hint) {
   kill_server(server);
   free(server);
 }
+
+static napi_value js_landlock_version(napi_env env, napi_callback_info info) { return number(env, landlock_version()); }
 
 static napi_value js_launch(napi_env env, napi_callback_info info) {
   Call call = read_call(env, info);
@@ -178,7 +181,7 @@ __attribute__((visibility("default"))) napi_value napi_register_module_v1(napi_e
     napi_callback call;
   } functions[] = {
       {"launch", js_launch},   {"kill", js_kill},          {"signal", js_signal}, {"connect", js_connect},
-      {"deliver", js_deliver}, {"setFlags", js_set_flags}, {"step", js_step},
+      {"deliver", js_deliver}, {"setFlags", js_set_flags}, {"step", js_step}, {"landlockVersion", js_landlock_version},
   };
   for (size_t i = 0; i < sizeof functions / sizeof *functions; i++) {
     napi_value function;

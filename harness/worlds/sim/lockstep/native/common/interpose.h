@@ -30,3 +30,8 @@ uint64_t *random_state(void);
 // random.c
 uint64_t random_next(void);
 void random_fill(void *bytes, size_t size);
+
+// confine.c
+typedef enum { ONLY_SERVES, CONNECTS, STARTS_PROGRAMS } Freedom;
+// Applies to this process and all that it starts. Ends the process if that fails.
+void confine(Freedom freedom);

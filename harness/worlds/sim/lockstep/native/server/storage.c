@@ -2,6 +2,9 @@
 // backends run. Without that, no two statements would ever overlap.
 #include "server.h"
 #include <fcntl.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <sys/sendfile.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -31,4 +34,23 @@ REPLACE off_t lseek(int fd, off_t offset, int whence) {
   if (kernel != NULL && whence == SEEK_END && random_next() % SIZE_CHECKS_PER_STALL == 0)
     take_time(1 + random_next() % MAX_STALL_MICROS);
   return syscall(SYS_lseek, fd, offset, whence);
+}
+
+static bool copy_file(const char *from, const char *to) {
+  int source = open(from, O_RDONLY);
+  if (source < 0) return false;
+  int target = open(to, O_WRONLY | O_CREAT | O_TRUNC, 0600);
+  ssize_t copied = target < 0 ? -1 : 1;
+  while (copied > 0) copied = sendfile(target, source, NULL, 1 << 30);
+  close(source);
+  if (target >= 0) close(target);
+  return copied == 0;
+}
+
+// Before Linux 5.19, Landlock lets no file move to another folder, as Redis's rewritten log does. The copy is just as
+// atomic, because nothing else runs meanwhile.
+REPLACE int rename(const char *from, const char *to) {
+  int result = REAL(rename)(from, to);
+  if (result == 0 || errno != EXDEV) return result;
+  return copy_file(from, to) ? unlink(from) : -1;
 }

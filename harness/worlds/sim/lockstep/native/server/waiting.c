@@ -38,6 +38,7 @@ __attribute__((constructor)) static void join(void) {
   close(KERNEL_FD);
   close(LIBRARY_FD);
   unsetenv("LD_PRELOAD");
+  confine(ONLY_SERVES);
   kernel = shared;
   await_first_turn(0);
 }
