@@ -59,8 +59,9 @@ export async function runSearch(controls: SearchControls, described: Generation)
   const schedule = scheduleRounds(controls, abilities);
   const stopWatching = replicas && (await watchLogs(search));
   if (replicas !== undefined) {
-    // A cluster that does not survive a power cut in its first seconds would end each run there. The scripts test that.
-    await cluster.syncDisks?.(cluster.nodes);
+    // A server may go on with its first start after it has opened its port. A simulated Node.js program takes no time for that.
+    const isOfNodeJs = cluster.world === 'sim' && soFar().header.linux === undefined;
+    if (!isOfNodeJs) await cluster.syncDisks?.(cluster.nodes);
     await probeReaders(search, replicas);
   }
   try {

@@ -253,7 +253,7 @@ export interface Cluster extends ClusterMethods {
    * `undefined` if the node writes nothing for 2 s.
    */
   tearWrite(node: NodeId): Promise<ActiveFault | undefined>;
-  /** Syncs the data folders, as the kernel does by itself after about 30 s. Only present for containers. */
+  /** Syncs the data folders, as the kernel does by itself after about 30 s. Present for containers and simulated programs. */
   syncDisks?(nodes: readonly NodeId[]): Promise<void>;
   /** Reports what the nodes print, write and receive. Absent if the world can see none of that. */
   readonly activities?: Activities;

@@ -9,6 +9,7 @@
 import { randomBytes } from 'node:crypto';
 import { Agent } from 'node:http';
 import { withPlainStatus } from '../../core/model/stack/plain-status.ts';
+import { isSystem } from '../../core/model/target-kinds.ts';
 import { assembledNote, type Evidence, type NodeId } from '../../core/model/types.ts';
 import type { World, WorldOptions } from '../../core/model/world.ts';
 import { defined } from '../../core/util/defined.ts';
@@ -33,6 +34,7 @@ import { removeAll } from './engine/sweep.ts';
 import { needsRelays } from './faults/capabilities.ts';
 import type { ClusterParts } from './faults/injector.ts';
 import { createMalfunctions } from './faults/malfunctions.ts';
+import { syncDataFolders } from './faults/process-faults.ts';
 import { createSparedFiles } from './faults/spared-files.ts';
 import { prepare } from './images/preparation.ts';
 import type { ContainerNode } from './nodes/container-node.ts';
@@ -143,7 +145,10 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
       logs.traced({ ...connect(process, node), ...defined({ stubs: outside?.stubs }) });
     const setUp = (): Promise<void> => prepareTarget(options, connection, clientPorts);
     const tracedStore = options.tracesStore ? createTracedStore(options, started, clock, setUp) : undefined;
-    if (tracedStore === undefined) await setUp();
+    if (tracedStore === undefined) {
+      await setUp();
+      if (disks && isSystem(target)) await syncDataFolders(started.agent, nodes);
+    }
     phases.end('setup');
     await watchLinks(started);
     const spared = await createSparedFiles(options, started, clock);

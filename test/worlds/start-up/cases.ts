@@ -1,5 +1,5 @@
 /** How small systems must start, or fail to, both in the simulator and on containers. */
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { createRecorder } from '#harness/core/history/history';
 import { seconds } from '#harness/core/model/define';
 import type { System, SystemContainer, Target } from '#harness/core/model/target';
@@ -89,7 +89,9 @@ const cases: Readonly<Record<string, Case>> = {
 };
 
 /** @param createWorld makes a world that runs the scripts. It completes the target's `system`. */
-export function testStartUp(createWorld: (options: WorldOptions, scripts: Case['scripts']) => Promise<World>): void {
+export type CreateWorld = (options: WorldOptions, scripts: Case['scripts']) => Promise<World>;
+
+export function testStartUp(createWorld: CreateWorld): void {
   test.each(Object.entries(cases))('%s', async (_, { scripts, error, isInterrupted, ...hooks }) => {
     const nodes = Object.keys(scripts).filter((id) => scripts[id]?.once !== true);
     const roles = Object.fromEntries(nodes.map((id) => [id, id === 'api' ? 'node' : 'behind']));
@@ -107,5 +109,36 @@ export function testStartUp(createWorld: (options: WorldOptions, scripts: Case['
     const { events } = recorder.soFar();
     expect(events).toContainEqual({ at: 0, node: 'api', kind: 'started' });
     expect(events.some(({ data }) => data === 'formed')).toBe(hooks.assemble !== undefined);
+  });
+}
+
+/** Its first start writes a file without a sync, and no later start works without that. */
+const unsyncedSetUp = `const fs = require('node:fs');
+  if (!fs.existsSync('/data/log')) {
+    fs.writeFileSync('/data/settings', 'on'.repeat(50000));
+    for (const path of ['/data/log', '/data']) fs.fsyncSync(fs.openSync(path, path === '/data' ? 'r' : 'w'));
+  }
+  if (fs.readFileSync('/data/settings', 'utf8') === 'on'.repeat(50000)) ${listen(80)}`;
+
+export function testFirstStart(createWorld: CreateWorld): void {
+  test('a power cut spares what a first start has written, also after a wipe', async () => {
+    const target = { name: 'toy', clientRole: 'node', system: {} } as Target;
+    const recorder = createRecorder({ nodes: ['api'], schedule: [] } as unknown as HistoryHeader);
+    const options = { target, variant: {}, roles: { api: 'node' }, seed: 1, recorder, messages: false };
+    const world = await createWorld(options, { api: server(unsyncedSetUp, { dataFolder: '/data' }) });
+    onTestFinished(() => world.close());
+    const states: unknown[] = [];
+    let isDone = false;
+    async function injectFaults(): Promise<void> {
+      for (const kind of ['power', 'wipe', 'power'] as const) {
+        await (await world.cluster.inject({ kind, nodes: ['api'] })).heal();
+        states.push(await world.cluster.inspect('api'));
+      }
+    }
+    const injected = injectFaults().finally(() => {
+      isDone = true;
+    });
+    await Promise.all([injected, world.run(() => isDone)]);
+    expect(states).toEqual(Array(3).fill(expect.anything()));
   });
 }

@@ -2,9 +2,9 @@ import type { System, SystemContainer } from '#harness/core/model/target';
 import { connectEngine } from '#harness/worlds/docker/engine/engine';
 import { baseImage } from '#harness/worlds/docker/images/images';
 import { createDockerWorld } from '#harness/worlds/docker/world';
-import { type Script, testStartUp } from './cases.ts';
+import { type CreateWorld, type Script, testFirstStart, testStartUp } from './cases.ts';
 
-testStartUp(async (options, scripts) => {
+const createWorld: CreateWorld = async (options, scripts) => {
   const image = await baseImage({ engine: connectEngine() });
   const container = (id: string): SystemContainer => {
     const { source, ...setting } = scripts[id] as Script;
@@ -16,5 +16,12 @@ testStartUp(async (options, scripts) => {
     container,
     helpers: () => Object.fromEntries(helpers.map((id) => [id, container(id)])),
   };
-  return createDockerWorld({ ...options, target: { ...options.target, system } });
-});
+  return createDockerWorld({
+    ...options,
+    target: { ...options.target, system },
+    powerCuttable: scripts.api?.dataFolder !== undefined,
+  });
+};
+
+testStartUp(createWorld);
+testFirstStart(createWorld);

@@ -7,6 +7,7 @@ import type { ContainerChanges, SystemContainer } from '#harness/core/model/stac
 import type { Evidence, NodeEvent, NodeId } from '#harness/core/model/types';
 import { errorMessage } from '#harness/core/util/errors';
 import { crashWhileStopping } from '../../common/exit-event.ts';
+import { syncingAfterHeal } from '../../common/start-up/first-start.ts';
 import { reasonOf } from '../engine/engine.ts';
 import type { ContainerNode } from '../nodes/container-node.ts';
 import { runHooks } from '../nodes/exec.ts';
@@ -16,6 +17,12 @@ import { type ClusterParts, type Injector, join } from './injector.ts';
 import type { Limits } from './limit-faults.ts';
 
 type ProcessFaults = Pick<FaultTable, 'upgrade' | 'kill' | 'stop' | 'wipe' | 'power' | 'disk-rot' | 'pause'>;
+
+export async function syncDataFolders(agent: ClusterParts['agent'], nodes: readonly ContainerNode[]): Promise<void> {
+  const sync = ({ id, setting: { dataFolder } }: ContainerNode) =>
+    dataFolder === undefined ? undefined : agent.ask({ do: 'sync-disk', node: id, folder: dataFolder });
+  await Promise.all(nodes.map(sync));
+}
 
 export function processFaults(
   parts: ClusterParts,
@@ -105,6 +112,8 @@ export function processFaults(
       async ({ id }) => [await agent.prove({ do: 'power-restored', node: id, folder: folderOf(id) })],
     );
 
+  const syncDisks = (ids: readonly NodeId[]): Promise<void> => syncDataFolders(agent, ids.map(nodeOf));
+
   const faults: ProcessFaults = {
     async upgrade({ nodes, image, isKept }) {
       const ids = [...new Set(nodes)];
@@ -119,8 +128,10 @@ export function processFaults(
     },
     kill: ({ nodes }) => takeDownEach(nodes, 'killed', ({ id }) => agent.prove({ do: 'kill', node: id })),
     stop: ({ nodes }) => takeDownEach(nodes, 'stopped', stop),
-    wipe: ({ nodes }) =>
-      hitDisks(nodes, 'killed', ({ id }) => agent.prove({ do: 'wipe', node: id, folder: folderOf(id) })),
+    wipe: syncingAfterHeal(
+      ({ nodes }) => hitDisks(nodes, 'killed', ({ id }) => agent.prove({ do: 'wipe', node: id, folder: folderOf(id) })),
+      syncDisks,
+    ),
     'disk-rot': ({ nodes, corruption }) =>
       hitDisks(nodes, 'killed', ({ id }) => agent.prove({ do: 'corrupt', node: id, folder: folderOf(id), corruption })),
     power: ({ nodes }) => cutPower(nodes, 'power-cut'),
@@ -144,10 +155,7 @@ export function processFaults(
       parts.acted();
       return evidence;
     },
-    async syncDisks(nodes) {
-      const withData = nodes.filter((id) => nodeOf(id).setting.dataFolder !== undefined);
-      await Promise.all(withData.map((id) => agent.ask({ do: 'sync-disk', node: id, folder: folderOf(id) })));
-    },
+    syncDisks,
     async tearWrite(id) {
       if (!hasData(injector, id)) return undefined;
       if (!(await agent.prove({ do: 'await-write', node: id, folder: folderOf(id) })).took) return undefined;

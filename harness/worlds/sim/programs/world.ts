@@ -23,6 +23,7 @@ import { connectClientProgram } from './cluster/client-program.ts';
 import { type Clients, createClients } from './cluster/clients.ts';
 import { createCluster } from './cluster/cluster.ts';
 import { createLogs } from './cluster/logs.ts';
+import { syncDisk } from './cluster/process-faults.ts';
 import { createService, type Service, type ServiceParts } from './cluster/service.ts';
 import { stoppedRunOf } from './cluster/stop.ts';
 import { serveStubs } from './cluster/stubs.ts';
@@ -99,6 +100,7 @@ export async function createProgramWorld(
     options.signal?.removeEventListener('abort', interrupt);
   }
 
+  for (const { host } of services) syncDisk(host);
   clients.begin();
   kernel.internet.resetCounts();
   for (const { id, host } of services)

@@ -4,6 +4,7 @@ import type { Corruption, FaultTable } from '#harness/core/faults/faults';
 import { formatDuration } from '#harness/core/measure/format';
 import { seconds } from '#harness/core/model/define';
 import type { Evidence, NodeId } from '#harness/core/model/types';
+import { syncingAfterHeal } from '#harness/worlds/common/start-up/first-start';
 import { diskFaultKinds, diskFaults } from '../../disk/disk-faults.ts';
 import { combineEvidence, type Injector } from '../../injector.ts';
 import { processFaults, release } from '../../process-faults.ts';
@@ -20,6 +21,11 @@ export const simulatedDiskFaults = ['power', 'torn-write', 'crash-point', 'disk-
 
 export const whyNoDisk = ({ id, program }: ProgramHost): string =>
   `${id} runs ${program.description}, whose files are not on the simulated disk`;
+
+export function syncDisk({ disk }: ProgramHost): void {
+  for (const file of disk.list()) disk.settle(file);
+  disk.settleDirectory();
+}
 
 interface Parts extends Pick<Cluster, 'inspect'> {
   readonly injector: Injector<ProgramHost>;
@@ -89,7 +95,14 @@ export function programFaults(parts: Parts): FaultTable & Pick<Cluster, 'restart
     pause,
     kill: awaitingRecovery(kill),
     stop: awaitingRecovery(({ nodes }) => stop(nodes, parts)),
-    wipe: awaitingRecovery(({ nodes }) => injector.activateEach('wipe', nodes, wipe, release)),
+    wipe: syncingAfterHeal(
+      awaitingRecovery(({ nodes }) => injector.activateEach('wipe', nodes, wipe, release)),
+      async (nodes) =>
+        injector
+          .hostsOf(nodes)
+          .filter((host) => host.up())
+          .forEach(syncDisk),
+    ),
     power: onSimulatedDisks(awaitingRecovery(cutPower)),
     'disk-rot': onSimulatedDisks(awaitingRecovery(rot)),
     async restart(nodes) {
