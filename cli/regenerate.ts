@@ -16,11 +16,7 @@ import { addToManifest } from '../harness/histories/retention.ts';
 import type { Registry } from '../harness/run/registry.ts';
 import { originOf, type ReplayOptions, replay } from '../harness/run/replay.ts';
 
-/**
- * The digest shows whether the run is the same, so this also works for the runs of other versions.
- *
- * @throws HarnessError (`bad-input`) if the seed now gives a different run.
- */
+/** @throws HarnessError (`bad-input`) if another release made the run, or if the seed now gives a different one. */
 async function regenerate(
   context: Context,
   file: string,
@@ -28,15 +24,15 @@ async function regenerate(
   recording: Pick<ReplayOptions, 'sink' | 'messages'>,
 ): Promise<History> {
   const { version, hash, header } = readOmitted(resolve(context.folder, file));
-  const { run } = await replay({ ...originOf(header, registry), registries: registry, ...recording });
-  if (digestOf(run) === hash) return run.history;
   if (version !== context.version) {
     throw new HarnessError({
       code: 'bad-input',
-      message: `pitchpole ${context.version} cannot regenerate \`${file}\`, a history that pitchpole ${version} omitted: its seed now gives a different run.`,
+      message: `pitchpole ${context.version} cannot regenerate \`${file}\`, a history that pitchpole ${version} omitted: a run repeats exactly only in the release that made it.`,
       hint: `Run the command with pitchpole ${version}.`,
     });
   }
+  const { run } = await replay({ ...originOf(header, registry), registries: registry, ...recording });
+  if (digestOf(run) === hash) return run.history;
   throw new HarnessError({
     code: 'bad-input',
     message: `pitchpole cannot regenerate \`${file}\`: its seed now gives a different run, so the code under test has changed.`,

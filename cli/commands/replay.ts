@@ -1,6 +1,6 @@
 /**
- * `pitchpole replay`: repeats one run with every message recorded, and writes a report of it. In the simulator the history is
- * identical byte for byte, and its digest is printed for comparison.
+ * `pitchpole replay`: repeats one run with every message recorded, and writes a report of it. In the simulator of the same release
+ * the history is identical byte for byte, and its digest is printed for comparison.
  *
  * A stored history can also be replayed in the other world. The faults are injected at the same times, but Docker runs in real
  * time, so the history and the verdict may differ.
@@ -34,10 +34,12 @@ import { encodeRun } from '../../harness/core/codec/results.ts';
 import { stoppedNote } from '../../harness/core/faults/malfunction.ts';
 import { storedRoundsOf } from '../../harness/core/measure/episodes.ts';
 import type { Finding, RunResult } from '../../harness/core/model/finding.ts';
+import { isOfOtherRelease } from '../../harness/core/model/release.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import type { History, WorldKind } from '../../harness/core/model/types.ts';
 import { mustPass, variantLabel, variantOf } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
+import { inconclusiveExitCode } from '../../harness/core/util/errors.ts';
 import { historyName, readHistory } from '../../harness/histories/store.ts';
 import { injectedOf } from '../../harness/run/cross-backend-replay.ts';
 import { findTest } from '../../harness/run/registry.ts';
@@ -49,6 +51,7 @@ import type { BreakFlags } from '../replay/breakpoint.ts';
 import { openCallLog } from '../replay/call-log.ts';
 import { episodeToRepeat, noEpisodes, playingStored } from '../replay/episode.ts';
 import { argumentsOf, inWorld, namedRun, type OriginFlags, recordedRun } from '../replay/origin.ts';
+import { describeOtherRelease } from '../replay/other-release.ts';
 import { play } from '../replay/play.ts';
 import { refuseOptions, refuseWorld } from '../replay/refusals.ts';
 import { createReplayCheck } from '../replay/replay-check.ts';
@@ -76,6 +79,7 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   if (stored !== undefined) refuseOtherScenario(stored.header, flags.scenario);
   const opened = await withCommand(context, configured, what, stored, flags.compose);
   const recorded = stored && findTest(opened.registry, lineageOf(stored.header));
+  if (stored && recorded) context.stderr.write(describeOtherRelease(stored, recorded.test.scenario));
   if (stored !== undefined && recorded?.test.kind === 'points') {
     if (flags.episode !== undefined) throw noEpisodes(recorded.pattern.id);
     const { replayPoints } = await import('../replay/replay-points.ts');
@@ -222,6 +226,8 @@ async function replayOnce(context: Context, { what, stored, opened, asked }: Rep
       ? `${JSON.stringify({ ...encodeRun(run), ...details }, null, 2)}\n`
       : replayText(context, { ...run, ...details }, variantLabel(test), finding, used),
   );
+  if (stored && isOfOtherRelease(stored.header) && run.valid === 'unknown' && !result.interrupted)
+    return inconclusiveExitCode;
   // A buggy variant that is inconclusive has not failed as expected.
   return mustPass(test) || result.interrupted ? exitCode : Number(finding.outcome !== 'PASS');
 }

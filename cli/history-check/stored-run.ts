@@ -12,6 +12,7 @@ import { findTest, type Registry } from '../../harness/run/registry.ts';
 import { checkersOf, scenarioOf } from '../../harness/run/run-config.ts';
 import { servingVerdicts } from '../../harness/run/vacuity/vacuity.ts';
 import { applicationIn } from '../../harness/service/actions/workload.ts';
+import { checkStored } from './older-histories.ts';
 
 /** As in a run, the verdict is unknown if almost no operation succeeded. */
 export function checkStoredRun(history: History, registry: Registry): readonly Verdict[] {
@@ -38,7 +39,7 @@ export function checkStoredRun(history: History, registry: Registry): readonly V
     ...(missing.length === 0 ? [] : [unknown('checkers', because)]),
     ...servingVerdicts(part, !isProgram && (target === undefined || isSystem(target)), scenario),
     // Without its workload, nothing says that the system promised to be linearizable.
-    ...(lacksTest && workload === undefined ? [] : checkers).map((checker) => checker.check(part)),
+    ...(lacksTest && workload === undefined ? [] : checkers).map((checker) => checkStored(checker, part)),
     ...(isProgram ? [abstained('traffic', 'a history does not record the limits of --expect and --availability')] : []),
   ]);
 }

@@ -23,6 +23,7 @@ import type { ProgramPlan } from '../../harness/worlds/sim/services/plan.ts';
 import { checkStoredRun } from '../history-check/stored-run.ts';
 import { playingStored } from '../replay/episode.ts';
 import { recordedRun } from '../replay/origin.ts';
+import { describeOtherRelease } from '../replay/other-release.ts';
 import { storedHistory } from '../stored-history.ts';
 import { type Moment, momentIn } from './moment.ts';
 
@@ -59,6 +60,7 @@ export async function openStoppedReplay(context: Context, what: string, flags: L
   if (header.programs !== true) throw ofNodeJs('This run has only Node.js code', what);
   if (origin.test.kind === 'points')
     throw new Refusal('This history comes from a test of points, which cannot be stopped.', 'Use `pitchpole replay`.');
+  stderr.write(describeOtherRelease(stored, origin.test.scenario));
   const { nodes } = origin;
   const [chosen] = onImage([origin], settings.image, { nodes }) as [SelectedPattern];
   const { target } = chosen;

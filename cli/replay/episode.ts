@@ -10,6 +10,8 @@ import type { Round } from '../../harness/core/search/round.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import type { Origin } from '../../harness/run/replay.ts';
 import type { Overrides } from '../../harness/run/run-config.ts';
+import { checkStored } from '../history-check/older-histories.ts';
+import { lacksSteps } from './other-release.ts';
 
 /**
  * The episode that `--episode` names, or else the one in which a stored run on containers failed.
@@ -22,11 +24,12 @@ export function episodeToRepeat(
   stored: History | undefined,
 ): number | undefined {
   const { steps, checkers } = origin.test.scenario;
-  const hasEpisodes = steps?.hasEpisodes === true && origin.script === undefined;
+  const drawsAnew = stored !== undefined && lacksSteps(stored, origin.test.scenario);
+  const hasEpisodes = steps?.hasEpisodes === true && origin.script === undefined && !drawsAnew;
   if (flag !== undefined && !hasEpisodes) throw noEpisodes(origin.pattern.id);
   if (flag !== undefined) return readEpisode(flag);
   if (!hasEpisodes || stored === undefined || origin.world === 'sim') return undefined;
-  const verdicts = checkers.map((checker) => checker.check(stored));
+  const verdicts = checkers.map((checker) => checkStored(checker, stored));
   return failedEpisodeOf(withEpisodes(verdicts, stored), stored.header.changed?.known);
 }
 

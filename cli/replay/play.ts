@@ -1,5 +1,6 @@
 /** Performs a replay, and stores its history and logs. */
 import type { RunResult } from '../../harness/core/model/finding.ts';
+import { isOfOtherRelease } from '../../harness/core/model/release.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import type { History } from '../../harness/core/model/types.ts';
 import type { RunStore } from '../../harness/histories/store.ts';
@@ -8,8 +9,7 @@ import type { Registry } from '../../harness/run/registry.ts';
 import { type ReplayOptions, replay } from '../../harness/run/replay.ts';
 import { removeLogs } from '../../harness/suite/runners/first-execution.ts';
 import { storedRun } from '../../harness/suite/runners/stored-run.ts';
-import { checkStoredRun } from '../history-check/stored-run.ts';
-import { asNotRecurring, findFailingSeed } from './corrected.ts';
+import { asNotRepeated, findFailingSeed } from './other-release.ts';
 import type { ReplayCheck } from './replay-check.ts';
 
 interface Playing {
@@ -33,14 +33,13 @@ export interface Played {
 }
 
 export async function play(playing: Playing): Promise<Played> {
-  const { store, file, options, probes, stored, check, log } = playing;
+  const { store, file, options, probes, stored, log } = playing;
   const first = await playOnce(playing, probes);
-  if (stored === undefined || first.run.valid === 'invalid' || !check.isCorrected()) return first;
-  if (checkStoredRun(stored, options.registries).every(({ valid }) => valid !== 'invalid')) return first;
+  if (stored === undefined || first.run.valid === 'invalid' || !isOfOtherRelease(stored.header)) return first;
 
   const playSeed = async (seed: number): Promise<RunResult> => (await replay({ ...options, seed })).run;
   const seed = await findFailingSeed(options.seed, { play: playSeed, log, signal: options.signal });
-  if (seed === undefined) return { ...first, run: asNotRecurring(first.run) };
+  if (seed === undefined) return { ...first, run: asNotRepeated(first.run) };
   removeLogs(store, file);
   return playOnce(playing, { seed });
 }

@@ -3,13 +3,13 @@
 import { differences, recordedFindings } from '../../controller/results/provenance.ts';
 import { stoppedSpin } from '../../harness/core/faults/caveats.ts';
 import type { Finding } from '../../harness/core/model/finding.ts';
+import { isOfOtherRelease } from '../../harness/core/model/release.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import type { History, HistoryHeader, Provenance } from '../../harness/core/model/types.ts';
 import { variantOf } from '../../harness/core/test/test.ts';
 import { mergeVariables } from '../../harness/core/util/secrets.ts';
 import type { Origin } from '../../harness/run/replay.ts';
 import type { FullRunResult } from '../../harness/run/run.ts';
-import { precedesCorrections } from './corrected.ts';
 
 export interface ReplayCheckOptions {
   /** The folder of all runs. */
@@ -31,11 +31,9 @@ export interface ReplayCheck {
   onLine(line: string): void;
   /** Returns all differences, one sentence each. */
   end(run: FullRunResult): readonly string[];
-  /** After `end`: whether the run differs although its Linux programs are the same, since the simulator has been corrected. */
-  isCorrected(): boolean;
 }
 
-const correction = 'probably because the simulator has been made more like Linux since then';
+const otherRelease = 'probably because another release stored it';
 const spin = 'probably because the simulator had to stop a spinning thread after real time';
 const causes = "because the application's code, its packages, its environment, a server or Node.js has changed";
 
@@ -49,9 +47,7 @@ export function createReplayCheck(options: ReplayCheckOptions): ReplayCheck {
   const isReal = isSystem(origin.target);
   const findings = isReal && stored === undefined ? recordedFindings(root, origin.pattern.id, origin.seed) : [];
   let hasHeader = false;
-  let isCorrected = false;
   return {
-    isCorrected: () => isCorrected,
     onLine(line) {
       if (hasHeader || !isReal) return;
       hasHeader = true;
@@ -69,10 +65,10 @@ export function createReplayCheck(options: ReplayCheckOptions): ReplayCheck {
         stored === undefined
           ? hasRecordedHash(findings, run, options)
           : options.isChanged || isSameHistory(stored, run.history);
-      isCorrected = !isSame && stored !== undefined && precedesCorrections(stored);
       const hasSpun = run.history.events.some(({ data }) => data === stoppedSpin);
       const otherwise = hasSpun ? spin : causes;
-      if (!isSame) report([`it is another execution, ${isCorrected ? correction : otherwise}`]);
+      const cause = stored !== undefined && isOfOtherRelease(stored.header) ? otherRelease : otherwise;
+      if (!isSame) report([`it is another execution, ${cause}`]);
       return found;
     },
   };

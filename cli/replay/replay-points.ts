@@ -1,4 +1,5 @@
 /** A test of points has no schedule to repeat. Its replay finds the points again, and tries those that failed, or else all. */
+
 import type { Context } from '../../controller/context.ts';
 import type { Project } from '../../controller/lookup.ts';
 import { run } from '../../controller/running/run.ts';
@@ -7,6 +8,7 @@ import { HarnessError } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import type { NamedTest } from '../../harness/run/registry.ts';
 import { crashService, isCrashTest } from '../crash/service.ts';
+import { checkStored } from '../history-check/older-histories.ts';
 
 export function replayPoints(
   context: Context,
@@ -27,7 +29,7 @@ export function replayPoints(
     });
   }
   const verdicts = withPoints(
-    test.scenario.checkers.map((checker) => checker.check(history)),
+    test.scenario.checkers.map((checker) => checkStored(checker, history)),
     history,
   );
   const point = [...new Set(verdicts.flatMap(({ anomalies }) => anomalies.flatMap((anomaly) => anomaly.point ?? [])))];

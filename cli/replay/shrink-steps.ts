@@ -25,6 +25,7 @@ import { proofLines } from '../../reports/contract.ts';
 import { findingSentence, shrunkSize } from '../../reports/model.ts';
 import { storedReplay } from '../../reports/replay-command.ts';
 import { insideLines } from '../../reports/terminal/stacks.ts';
+import { checkStored } from '../history-check/older-histories.ts';
 import type { ShrinkSummary } from '../output/shrink-text.ts';
 import { refuseWorld } from './refusals.ts';
 
@@ -45,7 +46,7 @@ export async function shrinkSteps(context: Context, history: History, options: O
   const { scenario } = test;
   const workload = project.registry.workloads[scenario.workload];
   const checkers = workload ? checkersOf({ test, scenario }, workload, history.header.workloadOptions ?? {}) : [];
-  const verdicts = [...crashVerdicts(history, scenario), ...checkers.map((checker) => checker.check(history))];
+  const verdicts = [...crashVerdicts(history, scenario), ...checkers.map((checker) => checkStored(checker, history))];
   const [failure] = failuresIn(verdicts, changed.known);
   if (failure === undefined) throw noFailure();
   const { anomaly } = failure;

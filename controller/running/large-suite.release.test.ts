@@ -85,12 +85,8 @@ function withPlaceholder(name: string, changes: object): string {
   return file;
 }
 
-it('regenerates a history that an earlier version omitted, if its seed gives the same run', async () => {
-  expect(await cli(`check ${withPlaceholder('earlier', { version: '0' })}`)).toMatchObject({ code: 0 });
-});
-
 it.each([
-  ['version', { version: '0', hash: '0' }, 'Run the command with pitchpole 0.'],
+  ['version', { version: '0' }, 'Run the command with pitchpole 0.'],
   ['hash', { hash: '0' }, 'the code under test has changed'],
 ])(
   'says that it cannot regenerate another run with another %s, and keeps its page',

@@ -52,6 +52,13 @@ it.each([
   ['df2d2cfd', 'tickets-races.races.fixed.jsonl', 'flows.config.ts', 'race/buy.pay'],
   ['7f2163ce', 'limiter-false-limiting.user-returns.shrunk.jsonl', 'contract.config.ts', '"over-admission"'],
   ['bd3bd5ce', 'journal-generated.generated.shrunk.jsonl', 'generated.config.ts', '"inconsistent-offsets"'],
+  [
+    '5dab48c2-module',
+    'quota-false-limiting.heavy-neighbor.fixed.0x00000001.jsonl',
+    'module.config.ts',
+    '"over-admission"',
+  ],
+  ['1fec833c-load', 'twice-none.none.shrunk.jsonl', 'pitchpole.config.ts', '"duplicate-effect"'],
 ])('a failure that %s stored is still one when it is checked or replayed', async (commit, file, config, finding) => {
   const history = join(restoreRun(commit, folder), file);
   for (const command of ['check', 'replay']) {
@@ -61,34 +68,18 @@ it.each([
   }
 });
 
-it('a generated history that bd3bd5ce stored replays as it was', async () => {
-  const history = join(restoreRun('bd3bd5ce', folder), 'journal-generated.generated.fixed.0x00000001.jsonl');
-  const { out } = await run(['replay', history, '--config', 'generated.config.ts', '--json'], folder);
-  expect(JSON.parse(out)).toMatchObject({
-    anomalies: ['inconsistent-offsets', 'nonmonotonic-send'],
-    operations: 2998,
-    hash: 'c8aa15ede7c15b69',
-  });
+it.each(['bd3bd5ce', '5dab48c2'])('the replay of a search that %s stored draws new steps', async (commit) => {
+  const history = join(restoreRun(commit, folder), 'journal-generated.generated.fixed.0x00000001.jsonl');
+  const { code, err } = await run(['replay', history, '--config', 'generated.config.ts'], folder);
+  expect([code, err]).toEqual([1, expect.stringContaining('no stored steps, so new ones are drawn')]);
 });
 
-it.each([
-  [
-    'a history in episodes',
-    '5dab48c2',
-    'journal-generated.generated.fixed.0x00000001.jsonl',
-    'generated.config.ts',
-    { anomalies: ['inconsistent-offsets', 'nonmonotonic-send'], operations: 3040, hash: '7dfa7a218741e271' },
-  ],
-  [
-    "a module's history",
-    '5dab48c2-module',
-    'quota-false-limiting.heavy-neighbor.fixed.0x00000001.jsonl',
-    'module.config.ts',
-    { anomalies: ['over-admission'], operations: 51, hash: '8fc380c2edff6733' },
-  ],
-])('%s that 5dab48c2 stored replays as it was', async (_, record, file, config, expected) => {
-  const { out } = await run(['replay', join(restoreRun(record, folder), file), '--config', config, '--json'], folder);
-  expect(JSON.parse(out)).toMatchObject(expected);
+it('a run under load that 1fec833c stored is reported, and its pass is still one', async () => {
+  const stored = restoreRun('1fec833c-load', folder);
+  expect(await run(['report', stored], folder)).toMatchObject({ code: 0, err: '' });
+  expect(await run(['check', join(stored, 'sound-pause.pause.fixed.0x00000001.jsonl')], folder)).toMatchObject({
+    code: 0,
+  });
 });
 
 it('a store fails again on a disk that 5dab48c2 kept', async () => {

@@ -1,5 +1,5 @@
 /**
- * Everything that earlier releases offered must keep working. Each `<commit>.json` was recorded from a build of that commit,
+ * What earlier releases offered keeps working, and what they stored opens. Each `<commit>.json` was recorded from a build of that commit,
  * and each `<commit>-run.json.gz` holds the files of a run that it stored. Never edit them. From `1f1cbc9` on, the first has only
  * what that commit added. `types-*.ts` cover the types, `output.release.test.ts` the JSON and the config of a service,
  * and `searches/` the stored searches.
@@ -21,6 +21,7 @@ import { runCli } from '../../cli/testing/run-cli.ts';
 import { loadConfig } from '../../controller/options/config.ts';
 import { resolveSettings, variableOf } from '../../controller/options/options.ts';
 import { comparedWithNights } from '../../controller/results/nights.ts';
+import { currentRelease } from '../../harness/core/model/release.ts';
 import { readSuite } from '../../harness/histories/store.ts';
 import { targets } from '../../targets/catalogue.ts';
 import { readRecord, restoreRun } from './records.ts';
@@ -124,80 +125,93 @@ const missing = (expected: Lists, actual: (group: string) => readonly string[] |
     return names.filter((name) => !present.includes(name)).map((name) => `${group}: ${name}`);
   });
 
-describe.each(['34a9c90', 'e7ee2eb', '1f1cbc9', 'df2d2cfd', '7f2163ce', 'bd3bd5ce', '5dab48c2', '902ee51c'])(
-  'release %s',
-  (commit) => {
-    const release = readRecord<Release>(`${commit}.json`);
+const releases = ['34a9c90', 'e7ee2eb', '1f1cbc9', 'df2d2cfd', '7f2163ce', 'bd3bd5ce', '5dab48c2', '902ee51c'];
 
-    it('every value is still exported', () => {
-      expect(missing(release.values, (name) => Object.keys(modules[name] ?? {}))).toEqual([]);
-    });
+describe.each(releases)('release %s', (commit) => {
+  const release = readRecord<Release>(`${commit}.json`);
 
-    it('every checker, nemesis, workload and fault plan builder keeps its name', () => {
-      expect(missing(release.members, (name) => Object.keys(Reflect.get(root, name)))).toEqual([]);
-    });
+  it('every value is still exported', () => {
+    expect(missing(release.values, (name) => Object.keys(modules[name] ?? {}))).toEqual([]);
+  });
 
-    it('every pattern and flaw keeps its name', () => {
-      const patterns = Object.values(targets).flatMap((target): readonly root.FailurePattern[] => target.patterns);
-      const flawsOf = (id: string) => patterns.find((pattern) => pattern.id === id)?.flaws.map(({ name }) => name);
-      expect(missing(release.patterns, flawsOf)).toEqual([]);
-    });
+  it('every checker, nemesis, workload and fault plan builder keeps its name', () => {
+    expect(missing(release.members, (name) => Object.keys(Reflect.get(root, name)))).toEqual([]);
+  });
 
-    it('every command accepts its flags, with or without a value as before', async () => {
-      const parse = vi.spyOn(Command.prototype, 'parseAsync');
-      await runCli(folder, ['--version']);
-      const program = parse.mock.contexts[0] as Command;
-      parse.mockRestore();
-      const spellings = ({ short, long, required, optional, variadic }: Option): string[] =>
-        [short, long].filter(Boolean).map((flag) => `${flag} ${JSON.stringify({ required, optional, variadic })}`);
-      const expected = Object.entries(release.flags).map(([name, all]) => [
-        name,
-        all.flatMap((flags) => spellings(new Option(flags))),
-      ]);
-      const flagsOf = (name: string) =>
-        program.commands.find((command) => command.name() === name)?.options.flatMap(spellings);
-      expect(missing(Object.fromEntries(expected), flagsOf)).toEqual([]);
-    });
+  it('every pattern and flaw keeps its name', () => {
+    const patterns = Object.values(targets).flatMap((target): readonly root.FailurePattern[] => target.patterns);
+    const flawsOf = (id: string) => patterns.find((pattern) => pattern.id === id)?.flaws.map(({ name }) => name);
+    expect(missing(release.patterns, flawsOf)).toEqual([]);
+  });
 
-    it('every setting is read from the config file and from the environment', async () => {
-      const file = join(folder, `${commit}.config.mjs`);
-      const entries = release.settings.map((key) => [key, samples[key]]);
-      const definitions = { targets: [], workloads: [], nemeses: [], builtIn: true, knownFailures: [] };
-      writeFileSync(file, `export default ${JSON.stringify({ ...definitions, ...Object.fromEntries(entries) })};`);
-      const config: Readonly<Record<string, unknown>> = { ...(await loadConfig(file)) };
-      for (const key of release.settings) {
-        const fromConfig = resolveSettings({}, {}, { [key]: config[key] });
-        const fromEnvironment = resolveSettings({}, { [variableOf(key)]: String(samples[key]) }, {});
-        expect(Object.values(fromConfig.origins), key).toContain('config');
-        expect(fromEnvironment.settings, key).toEqual(fromConfig.settings);
-      }
-    });
+  it('every command accepts its flags, with or without a value as before', async () => {
+    const parse = vi.spyOn(Command.prototype, 'parseAsync');
+    await runCli(folder, ['--version']);
+    const program = parse.mock.contexts[0] as Command;
+    parse.mockRestore();
+    const spellings = ({ short, long, required, optional, variadic }: Option): string[] =>
+      [short, long].filter(Boolean).map((flag) => `${flag} ${JSON.stringify({ required, optional, variadic })}`);
+    const expected = Object.entries(release.flags).map(([name, all]) => [
+      name,
+      all.flatMap((flags) => spellings(new Option(flags))),
+    ]);
+    const flagsOf = (name: string) =>
+      program.commands.find((command) => command.name() === name)?.options.flatMap(spellings);
+    expect(missing(Object.fromEntries(expected), flagsOf)).toEqual([]);
+  });
 
-    describe('a stored run', () => {
-      const run = restoreRun(commit, folder);
-      const history = (variant: string): string => join(run, `lock-double-grant.no-fencing.${variant}.jsonl`);
+  it('every setting is read from the config file and from the environment', async () => {
+    const file = join(folder, `${commit}.config.mjs`);
+    const entries = release.settings.map((key) => [key, samples[key]]);
+    const definitions = { targets: [], workloads: [], nemeses: [], builtIn: true, knownFailures: [] };
+    writeFileSync(file, `export default ${JSON.stringify({ ...definitions, ...Object.fromEntries(entries) })};`);
+    const config: Readonly<Record<string, unknown>> = { ...(await loadConfig(file)) };
+    for (const key of release.settings) {
+      const fromConfig = resolveSettings({}, {}, { [key]: config[key] });
+      const fromEnvironment = resolveSettings({}, { [variableOf(key)]: String(samples[key]) }, {});
+      expect(Object.values(fromConfig.origins), key).toContain('config');
+      expect(fromEnvironment.settings, key).toEqual(fromConfig.settings);
+    }
+  });
+});
 
-      it('can be reported', async () => {
-        expect(await runCli(folder, ['report', run])).toMatchObject({ code: 0, err: '' });
-        expect(readFileSync(join(run, 'lock-double-grant.html'), 'utf8')).toContain('no-fencing');
-        expect(existsSync(join(run, 'index.html'))).toBe(true);
-      });
+describe.each([...releases, '1fec833c'])('a run that %s stored', (commit) => {
+  const run = restoreRun(commit, folder);
+  const history = (variant: string): string => join(run, `lock-double-grant.no-fencing.${variant}.jsonl`);
 
-      it.each([
-        ['flawed', 1],
-        ['shrunk', 1],
-        ['fixed', 0],
-      ])('keeps the verdict of its %s history', async (variant, code) => {
-        expect(await runCli(folder, ['check', history(variant)])).toMatchObject({ code });
-      });
+  it('can be reported', async () => {
+    expect(await runCli(folder, ['report', run])).toMatchObject({ code: 0, err: '' });
+    expect(readFileSync(join(run, 'lock-double-grant.html'), 'utf8')).toContain('no-fencing');
+    expect(existsSync(join(run, 'index.html'))).toBe(true);
+  });
 
-      it('can be replayed', async () => {
-        const { out } = await runCli(folder, ['replay', history('fixed'), '--json']);
-        expect(JSON.parse(out)).toMatchObject({ valid: 'valid' });
-      });
-    });
-  },
-);
+  it.each([
+    ['flawed', 1],
+    ['shrunk', 1],
+    ['fixed', 0],
+  ])('keeps the verdict of its %s history', async (variant, code) => {
+    expect(await runCli(folder, ['check', history(variant)])).toMatchObject({ code });
+  });
+
+  it('can be replayed, which says that it is of another release', async () => {
+    const { out, err } = await runCli(folder, ['replay', history('flawed'), '--json']);
+    expect(err).toContain('An earlier release of pitchpole stored this run');
+    expect(JSON.parse(out)).toMatchObject({ valid: 'invalid' });
+  });
+});
+
+it.each(['fixed', 'flawed'])('the replay of a %s run of another release never passes', async (variant) => {
+  const stored = readFileSync(join(restoreRun('1fec833c', folder), 'lock-double-grant.no-fencing.fixed.jsonl'), 'utf8');
+  const file = join(folder, `${variant}.jsonl`);
+  writeFileSync(file, stored.replace('"twin":"fixed"', `"release":"0.99.0","twin":"${variant}"`));
+  const { code, err } = await runCli(folder, ['replay', file]);
+  expect(err).toMatch(/pitchpole 0\.99\.0 stored this run.*up to 20 more seeds/s);
+  expect(code).toBe(2);
+});
+
+it('a history names the version of the package', () => {
+  expect(currentRelease).toBe(readRecord<{ version: string }>('../../package.json').version);
+});
 
 it('a night that bd3bd5ce stored is compared, and is the same night as its result', () => {
   const nights = mkdtempSync(join(folder, 'nights-'));

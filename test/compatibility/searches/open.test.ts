@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { runCli } from '#cli/testing/run-cli';
 import { readHistory } from '#harness/histories/history-file';
+import { readSuite } from '#harness/histories/store';
+import { restoreRun } from '../records.ts';
 import { restoreSearch, storedRun, storedSearches } from './stored.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-searches-'));
@@ -21,7 +23,7 @@ describe.each(storedSearches)('the stored search $record', (search) => {
     expect(run.history).toEqual(history);
   });
 
-  if (search.record !== search.kind) return;
+  if (!search.record.endsWith(search.kind)) return;
 
   it('is reported with the steps of its failure', async () => {
     expect(await runCli(folder, ['report', restored])).toMatchObject({ code: 0, err: '' });
@@ -30,4 +32,10 @@ describe.each(storedSearches)('the stored search $record', (search) => {
     expect(page('synced-generated')).toMatch(/No violation in \d+ trials/);
     expect(page('index')).toContain('unsynced/generated');
   });
+});
+
+it('the shards that 1fec833c stored can be merged', async () => {
+  const shards = [1, 2].map((shard) => restoreRun(`1fec833c-shard-${shard}`, folder));
+  const { err } = await runCli(folder, ['merge', ...shards, '--results', 'merged']);
+  expect(readSuite(join(folder, 'merged')).findings[0]?.tests[0]?.search?.trials, err).toBe(21);
 });

@@ -1,6 +1,6 @@
 /**
- * The searches that `902ee51c` stored for the configs in `project/`. Never record them again: if a replay differs, so does that of
- * a user's stored run. In each config, the service `synced` passes and `unsynced` fails.
+ * The searches that earlier releases stored for the configs in `project/`. Never record them again. In each config, the service
+ * `synced` passes and `unsynced` fails.
  */
 import { join } from 'node:path';
 import type { RunResult } from '#harness/core/model/finding';
@@ -19,23 +19,29 @@ export interface StoredSearch {
 export const storedSearches: readonly StoredSearch[] = [
   {
     kind: 'node',
-    record: 'node',
+    record: '902ee51c-node',
     histories: { 'fixed.0x00000001': [], 'fixed.0x00000004': ['lost-write'], 'shrunk.0x00000004-1': ['lost-write'] },
   },
+  {
+    kind: 'node',
+    record: '1fec833c-node',
+    histories: { 'fixed.0x00000001': [], 'fixed.0x00000007': ['lost-write'], 'shrunk.0x00000007-1': ['lost-write'] },
+  },
+  { kind: 'node', record: '1fec833c-steps', histories: { 'fixed.0x00000001': ['lost-write'] } },
   // Slow links, and a `leave` hook without an answer.
-  { kind: 'node', record: 'node-leave', histories: { 'fixed.0x00000016': [] } },
+  { kind: 'node', record: '902ee51c-node-leave', histories: { 'fixed.0x00000016': [] } },
   // Those too, and crash sites without `repairsTornWrites`.
-  { kind: 'node', record: 'node-long', histories: { 'fixed.0x00000021': [] } },
+  { kind: 'node', record: '902ee51c-node-long', histories: { 'fixed.0x00000021': [] } },
   {
     kind: 'linux',
-    record: 'linux',
+    record: '902ee51c-linux',
     histories: { 'fixed.0x00000001': [], 'fixed.0x00000004': ['stale-read'], 'shrunk.0x00000004-1': ['stale-read'] },
   },
   // One run without `--search`, mostly of crash sites without `repairsTornWrites`.
-  { kind: 'linux', record: 'linux-long', histories: { 'fixed.0x00000001': [] } },
+  { kind: 'linux', record: '902ee51c-linux-long', histories: { 'fixed.0x00000001': [] } },
   {
     kind: 'sql',
-    record: 'sql',
+    record: '902ee51c-sql',
     histories: {
       'fixed.0x00000001': [],
       'fixed.0x00000002': ['incompatible-order', 'lost-write'],
@@ -43,11 +49,10 @@ export const storedSearches: readonly StoredSearch[] = [
     },
   },
   // One run without `--search`.
-  { kind: 'sql', record: 'sql-long', histories: { 'fixed.0x00000001': [] } },
+  { kind: 'sql', record: '902ee51c-sql-long', histories: { 'fixed.0x00000001': [] } },
 ];
 
-export const restoreSearch = ({ record }: StoredSearch, folder: string): string =>
-  restoreRun(`902ee51c-${record}`, folder);
+export const restoreSearch = ({ record }: StoredSearch, folder: string): string => restoreRun(record, folder);
 
 /** Finds a history's run in the result of a restored search. */
 export function storedRun(search: string, name: string): RunResult & { readonly file: string } {
