@@ -17,6 +17,7 @@ import {
   type SelectedPattern,
   withNodes,
 } from '../../controller/lookup.ts';
+import { allowAddressFlags } from '../../controller/options/allowed-addresses.ts';
 import { flagsOf, overridesOf, type ResolvedSettings, resolveSettings } from '../../controller/options/options.ts';
 import { knownViolations } from '../../controller/results/known-failures.ts';
 import { describeProvenance, provenanceOf } from '../../controller/results/provenance.ts';
@@ -141,6 +142,7 @@ async function replayOnce(context: Context, { what, stored, opened, asked }: Rep
   const replayFlags = [
     ...worldFlags(chosen.target, world, project),
     ...imageFlags(settings.image),
+    ...allowAddressFlags(world === 'docker' ? settings.allowAddress : []),
     ...flagsOf(overrides),
     ...systemFlags,
   ];

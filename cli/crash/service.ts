@@ -43,7 +43,7 @@ export function crashService(
 
 /** What the config file and the environment say about the load and the choice of tests is meant for `run`. */
 function withoutRunDefaults({ settings, origins }: ResolvedSettings): ResolvedSettings {
-  const shared: readonly SettingName[] = ['world', 'shard', 'image', 'build', 'offline'];
+  const shared: readonly SettingName[] = ['world', 'shard', 'image', 'build', 'offline', 'allowAddress'];
   const applies = (name: SettingName): boolean =>
     origins[name] === 'flag' || shared.includes(name) || ['Output', 'Points'].includes(table[name].group ?? '');
   const kept = Object.entries(settings).filter(([name]) => applies(name as SettingName));

@@ -39,7 +39,7 @@ export const debugCommands: Commands = {
       variant,
       ...setting('world', { fallbackText: 'the world of the history file, or sim' }),
       ...settings('nodes', 'duration', 'rate', 'concurrency', 'workload', 'nemesis', 'faultPlan', 'stopEarly'),
-      ...settings('set', 'systemConfig', 'image', 'build', 'offline', 'allowSuiteFailure', 'out'),
+      ...settings('set', 'systemConfig', 'image', 'build', 'offline', 'allowAddress', 'allowSuiteFailure', 'out'),
       option(
         '--break-at <time|op>',
         "Stop in Node's inspector at a simulated time such as 2.5s, or at an operation such as op17",

@@ -36,7 +36,7 @@ const notInTest: readonly SettingName[] = [
   'build',
   ...pointSettings,
 ];
-const hiddenInTest: readonly SettingName[] = ['image', 'keepCluster', 'offline'];
+const hiddenInTest: readonly SettingName[] = ['image', 'keepCluster', 'offline', 'allowAddress'];
 
 const helpInTest: Partial<Record<SettingName, Help>> = {
   duration: {

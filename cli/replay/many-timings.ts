@@ -51,14 +51,16 @@ export function replayWithSeeds(
 
   const { target, pattern, test, seed, world, overrides } = originOf(stored.header, project.registry);
   // The config file and the variables describe new runs, such as a night's search on one shard.
-  const { out, workers, offline, image } = resolveSettings(flags, context.variables, { ...project.config }).settings;
+  const { out, workers, offline, image, allowAddress } = resolveSettings(flags, context.variables, {
+    ...project.config,
+  }).settings;
   const { settings: asked, origins } = resolveSettings(
     flags,
     {},
     { world, seed, scenario: test.name, nodes: test.scenario.nodes },
   );
   const set = overrides?.set ? { ...overrides.set, ...asked.set } : asked.set;
-  const settings = { ...asked, out, workers, offline, image, set };
+  const settings = { ...asked, out, workers, offline, image, allowAddress, set };
   refuseWorld({ target, pattern }, settings.world);
   refuseUnknownSettings(target, asked.set);
 

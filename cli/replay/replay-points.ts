@@ -48,4 +48,15 @@ export function replayPoints(
     : run(followUp, [pattern.id], flags, project);
 }
 
-const accepted = ['config', 'compose', 'json', 'image', 'build', 'out', 'offline', 'world', 'allowSuiteFailure'];
+const accepted = [
+  'config',
+  'compose',
+  'json',
+  'image',
+  'build',
+  'out',
+  'offline',
+  'allowAddress',
+  'world',
+  'allowSuiteFailure',
+];

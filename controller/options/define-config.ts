@@ -15,6 +15,7 @@ interface WrittenAs {
   faultPlan: string | FaultPlanInput | readonly FaultPlanInput[];
   reporter: string | readonly string[];
   shard: string;
+  allowAddress: string | readonly string[];
   point: string | readonly string[];
   action: string | readonly string[];
   budget: number | string;

@@ -67,6 +67,7 @@ export const restrictions: readonly Restriction[] = [
       'against',
       'build',
       'keepCluster',
+      'allowAddress',
       'list',
       'allowSuiteFailure',
     ],
@@ -114,6 +115,13 @@ export const restrictions: readonly Restriction[] = [
     refusesFlag: 'all',
     problem: () => 'is for containers only: this run rebuilds no images',
     hint: 'Remove it, or add `-w docker`. For a simulated Linux program, run `docker compose build` first.',
+  },
+  {
+    settings: ['allowAddress'],
+    notFor: ['sim', 'process'],
+    refusesFlag: 'all',
+    problem: () => 'is for containers only',
+    hint: 'Remove it, or add `-w docker`.',
   },
   {
     settings: ['image', 'against'],

@@ -2,6 +2,7 @@
 
 import type { WorldKind } from '../../harness/core/model/types.ts';
 import { programRows } from '../maelstrom/options.ts';
+import { readAllowedAddresses } from './allowed-addresses.ts';
 import { readShard } from './ci-options.ts';
 import { readFaultPlan } from './fault-plan.ts';
 import { inGroup, optional, type Row, row } from './row.ts';
@@ -232,6 +233,15 @@ const containers = inGroup('Containers', {
   }),
   build: toggle('--build', 'Build the images of a Compose file first, even if they exist'),
   offline: toggle('--offline', 'Never pull images or fetch remote Compose files'),
+  allowAddress: optional({
+    flags: '--allow-address <address>',
+    about:
+      'Let the containers connect to this address outside the run, such as 172.17.0.1:5432 or 10.0.0.0/8. May be repeated',
+    read: readAllowedAddresses,
+    repeats: true,
+    data: true,
+    fallbackText: 'none',
+  }),
   keepCluster: toggle('--keep-cluster', 'Leave the last containers running for inspection'),
 });
 

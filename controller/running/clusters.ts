@@ -21,6 +21,8 @@ import { createBuildFolder } from '../../harness/worlds/docker/images/build-fold
 import { type PlannedRun, settingsOf, usedImages } from '../../harness/worlds/docker/images/provenance.ts';
 import { createDockerWorld } from '../../harness/worlds/docker/world.ts';
 import type { Project } from '../lookup.ts';
+import { parseAllowedAddress } from '../options/allowed-addresses.ts';
+import type { Settings } from '../options/options.ts';
 import { provenanceOf } from '../results/provenance.ts';
 
 export interface Clusters {
@@ -44,8 +46,10 @@ export async function openClusters(
   project: Project,
   keep: boolean,
   progress: (text: string) => void,
-  { build = project.config.build === true }: { readonly build?: boolean | undefined } = {},
+  settings: Partial<Pick<Settings, 'build' | 'allowAddress'>> = {},
 ): Promise<Clusters> {
+  const { build = project.config.build === true, allowAddress = project.config.allowAddress ?? [] } = settings;
+  const allowed = [allowAddress].flat().map((address) => parseAllowedAddress(address));
   const engine = connectEngine();
   const { version, apiVersion } = await requireEngine(engine);
   const { nemeses } = project.registry;
@@ -90,6 +94,7 @@ export async function openClusters(
         if (elapsed() >= slowStart) sayOnce(`${topic} in ${describe()}`, topic);
       },
       keep,
+      allowed,
       powerCuttable: needsDedicatedDisks(options, nemeses),
       ...(entry !== undefined && userTargets.some(({ name }) => name === options.target.name)
         ? { entry: entry.file }

@@ -20,6 +20,7 @@ import type { SearchPlan } from '../../harness/suite/trials/search.ts';
 import { type SuiteStart, targetsOf } from '../../reports/reporter.ts';
 import type { Context } from '../context.ts';
 import type { Project, SelectedPattern } from '../lookup.ts';
+import { allowAddressFlags } from '../options/allowed-addresses.ts';
 import { pipelineOf, shardOf } from '../options/ci-options.ts';
 import { flagsOf, overridesOf, type Settings } from '../options/options.ts';
 import { pointFlags, pointSelectionOf, runsSuite, suiteFlags } from '../options/points.ts';
@@ -222,10 +223,14 @@ function replayInfoOf(finding: Finding, request: SuiteRequest, overrides: Overri
   };
 }
 
-const shortcutFlags = ({ settings: { world, image }, project, shortcut }: SuiteRequest, seed?: number): string[] => [
+const shortcutFlags = (
+  { settings: { world, image, allowAddress }, project, shortcut }: SuiteRequest,
+  seed?: number,
+): string[] => [
   ...(world === 'sim' || project.config.world === 'sim' ? ['-w', world] : []),
   ...(seed === undefined || seed === shortcut?.defaultSeed ? [] : ['--seed', seedText(seed)]),
   ...imageFlags(image),
+  ...allowAddressFlags(world === 'docker' ? allowAddress : []),
 ];
 
 /** Up to this many tests of the user's own targets are listed one by one. */
@@ -277,6 +282,7 @@ function commandOf(request: SuiteRequest, overrides: Overrides): string[] {
 /** The flags that every replay command in the report needs. */
 const changesOf = ({ settings, project, program, configuration }: SuiteRequest, overrides: Overrides): string[] => [
   ...imageFlags(settings.image),
+  ...allowAddressFlags(settings.world === 'docker' ? settings.allowAddress : []),
   ...(project.composeFiles ?? []).flatMap((file) => ['--compose', shellWord(file)]),
   ...flagsOf(overrides),
   ...(program?.flags ?? []),

@@ -97,6 +97,7 @@ const container = shapeOf<SystemContainer>({
   cpus: 0,
   pids: 0,
   dockerDefaults: 0,
+  internal: 0,
   healthCheck: health,
   after: 0,
   conditions: 0,

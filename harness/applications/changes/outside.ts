@@ -2,7 +2,7 @@
  * Finds stores outside the run in the settings of its containers, without connecting to any. They cannot be rewound, so each try
  * would repeat its writes there.
  *
- * A run with stubs has no gateway. Any other run can reach this machine by its addresses, and under some engines other machines too.
+ * A run with stubs is not examined, because its outside names lead to a stub or nowhere.
  */
 import type { SystemContainer } from '../../core/model/stack/container.ts';
 import type { Connection } from '../../core/model/target.ts';
@@ -62,6 +62,6 @@ function hostsIn(name: string, value: string): readonly string[] {
 function leadsOutside(host: string, { runtimeOptions }: SystemContainer): boolean {
   const entry = runtimeOptions?.extra_hosts?.find((one) => one.toLowerCase().startsWith(`${host}=`));
   const address = entry?.slice(host.length + 1) ?? host;
-  // A plain name is a service that was left out of the run, or `host-gateway`, which a run leads nowhere.
+  // A plain name is a service that was left out of the run, or `host-gateway`, which a run blocks.
   return /[.:]/.test(address) && !loopback.test(address);
 }

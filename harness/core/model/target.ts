@@ -200,7 +200,7 @@ export interface System {
   readonly recordCalls?: boolean;
   /** Write the history and the logs only when a run ends, and so all its secrets are known. `suite` turns this on. Default: false. */
   readonly holdsOutput?: boolean;
-  /** Give the network no route and no name server for anything outside it. Default: false. */
+  /** Give the containers no name server for anything outside the run, and no address of `--allow-address`. Default: false. */
   readonly isolated?: boolean;
   /** Answer in place of outside providers. If this is set, even to an empty list, the run notes the hosts that have none. */
   readonly stubs?: readonly ResolvedStub[];

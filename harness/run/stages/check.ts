@@ -29,6 +29,7 @@ import { defined } from '../../core/util/defined.ts';
 import { errorMessage, HarnessError } from '../../core/util/errors.ts';
 import { crashesOf, crashVerdicts } from '../crashes.ts';
 import type { RunConfig } from '../run-config.ts';
+import { withBlockedConnections } from '../vacuity/blocked-connections.ts';
 import { whyTooLittle } from '../vacuity/too-little.ts';
 import {
   refuseUnknownRoute,
@@ -123,7 +124,10 @@ function checkHistory(
   const placed = scenario.steps?.hasEpisodes ? withEpisodes(verdicts, history, () => readLogLines(logs)) : verdicts;
   const all = scenario.checkCoverage === true ? withCoverage(placed, history) : placed;
   return {
-    verdicts: withCaveats(withSubstitutions(withUnknownHosts(all, history), history), history),
+    verdicts: withCaveats(
+      withSubstitutions(withUnknownHosts(withBlockedConnections(all, history), history), history),
+      history,
+    ),
     anomalies: [...names].sort(),
     ...defined({ signal }),
   };

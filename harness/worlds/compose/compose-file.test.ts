@@ -301,3 +301,13 @@ services:
     migrate: { nodes: ['migrate'], isJob: true, publishedPorts: [], image: 'shop:1' },
   });
 });
+
+test('a service is internal only if all its networks are', () => {
+  const all = containers(`
+services:
+  db: { image: db, networks: [back] }
+  api: { image: api, networks: [back, front] }
+  other: { image: other }
+networks: { back: { internal: true }, front: {} }`);
+  expect(Object.keys(all).filter((id) => all[id]?.internal)).toEqual(['db']);
+});

@@ -251,7 +251,7 @@ services:
     shm_size: 8m
     tmpfs: ["/scratch:size=2m"]
     sysctls: { net.core.somaxconn: 77 }
-    extra_hosts: ["outside:host-gateway"]
+    extra_hosts: ["outside:192.0.2.9"]
     volumes: ["rows:/var/lib/db", "./absent:/settings:ro"]
 volumes: { rows: { external: true } }
 `);
@@ -261,7 +261,7 @@ volumes: { rows: { external: true } }
   expect(await sh('db', 'ulimit -Hn; cat /proc/sys/net/core/somaxconn')).toBe('1000\n77');
   expect(await sh('db', 'df -k --output=size /dev/shm /scratch')).toMatch(/8192\s+2048$/);
   expect(await sh('db', 'touch /new /settings/new')).toMatch(/Read-only.*\n.*Read-only/);
-  expect(await sh('db', 'getent hosts outside')).toMatch(/^198\.19\.\d+\.2\s/);
+  expect(await sh('db', 'getent hosts outside')).toMatch(/^192\.0\.2\.9\s/);
   expect(said).toContainEqual(expect.stringContaining('`rows` (`external`)'));
   expect(readdirSync(folder)).not.toContain('absent');
 

@@ -91,6 +91,7 @@ export function deploymentOf(project: Project, options: DeploymentOptions): Depl
         ...storageOf(id, service, options.dataFolders[name], context),
         ...dependenciesOf(service, services),
         ...(isJob(name, project) ? { once: true } : {}),
+        ...(isInternal(service, project) ? { internal: true } : {}),
       };
       return [id, container] as const;
     }),
@@ -109,6 +110,11 @@ const describe = (name: string, service: Service, project: Project): ComposeServ
 function targetsOf(name: string, { services }: Project): ComposeOrigin['targets'] {
   const uses = services[name]?.volumes ?? [];
   return Object.fromEntries(uses.flatMap(({ source, target }) => (source ? [[source, normalFolder(target)]] : [])));
+}
+
+function isInternal({ networks = {} }: Service, project: Project): boolean {
+  const names = Object.keys(networks);
+  return names.length > 0 && names.every((name) => project.networks?.[name]?.internal === true);
 }
 
 const imageOf = (name: string, { image }: Service, project: Project): string => image ?? `${project.name}-${name}`;

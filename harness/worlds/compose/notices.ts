@@ -1,5 +1,4 @@
 /** Says what a run replaces in a Compose service, to keep it away from the user's data and from other runs. */
-import { namesTheHost } from '../docker/nodes/extra-hosts.ts';
 import { isUnset, type Project, type Service } from './schema.ts';
 
 export function noticesOf(name: string, service: Service, project: Project): string[] {
@@ -16,17 +15,8 @@ export function noticesOf(name: string, service: Service, project: Project): str
   const addresses = fixedAddressesOf(service).map(
     ({ key, address }) => `\`${name}\` does not get ${address} (\`${key}\`), so other services must use its name.`,
   );
-  const hosts = (service.extra_hosts ?? [])
-    .filter(namesTheHost)
-    .map((entry) => `\`${entry}\` (\`extra_hosts\`) gets an unused address, so that no load reaches this machine.`);
   const swap = keysSetIn({ memswap_limit: service.memswap_limit, mem_swappiness: service.mem_swappiness });
-  return [
-    ...volumes,
-    ...networks,
-    ...addresses,
-    ...hosts,
-    ...(swap === '' ? [] : [`\`${name}\` (${swap}) runs without swap.`]),
-  ];
+  return [...volumes, ...networks, ...addresses, ...(swap === '' ? [] : [`\`${name}\` (${swap}) runs without swap.`])];
 }
 
 export const fixedAddressesOf = ({ networks = {} }: Service): { key: string; address: string }[] =>

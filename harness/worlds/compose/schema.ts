@@ -215,7 +215,8 @@ const network = section({
   driver: oneOf('bridge', 'overlay').optional(),
   ipam: section({ driver: oneOf('default').optional(), ...replaced('config') }).optional(),
   ...replaced('external', 'driver_opts', 'enable_ipv6'),
-  ...noEffect('name', 'labels', 'attachable', 'internal', 'enable_ipv4'),
+  internal: z.boolean().optional(),
+  ...noEffect('name', 'labels', 'attachable', 'enable_ipv4'),
 });
 
 const volume = section({ name: text, driver_opts: options, ...replaced('driver', 'external'), ...noEffect('labels') });

@@ -86,7 +86,10 @@ function checkHeartbeat(): void {
   if (now - lastMessageAt > heartbeatTimeoutMs) void abandon(`no heartbeat for ${heartbeatTimeoutMs / 1000} s`);
 }
 
-async function handle(id: number, request: AgentRequest): Promise<void> {
+/** The other requests get no reply. */
+type Answered = Exclude<AgentRequest, { do: 'beat' | 'relay' }>;
+
+async function handle(id: number, request: Answered): Promise<void> {
   if (shuttingDown) return;
   try {
     reply({ id, ...(await perform(request)) });
@@ -96,11 +99,8 @@ async function handle(id: number, request: AgentRequest): Promise<void> {
   if (request.do === 'finish') process.exit(0);
 }
 
-async function perform(request: AgentRequest): Promise<Omit<AgentReply, 'id'>> {
+async function perform(request: Answered): Promise<Omit<AgentReply, 'id'>> {
   switch (request.do) {
-    case 'beat':
-    case 'relay':
-      return {};
     case 'outside':
       relay = await startOutside(request, reply);
       return {};
@@ -213,6 +213,7 @@ async function perform(request: AgentRequest): Promise<Omit<AgentReply, 'id'>> {
     case 'follow-assertions':
     case 'read-assertions':
     case 'confine':
+    case 'boundary':
       return onPrograms(request);
     case 'finish':
       shuttingDown = true;

@@ -6,6 +6,7 @@ import { createRecorder } from '../../core/history/history.ts';
 import { seconds } from '../../core/model/define.ts';
 import type { Target } from '../../core/model/target.ts';
 import type { impossible } from './agent/protocol.ts';
+import { anyAddress } from './boundary.ts';
 import { type Engine, reasonOf } from './engine/engine.ts';
 import { createDockerWorld } from './world.ts';
 
@@ -26,7 +27,9 @@ export async function tryFaults(engine: Engine, image: string, names: readonly s
     schedule: [],
   });
   const options = { engine, roles, recorder, messages: false, powerCuttable: true, skipSweep: true };
-  const { cluster, close } = await createDockerWorld({ ...run, ...options, target: targetOn(image) });
+  // The program is our own, and the faults must also be tried on an engine that cannot block connections.
+  const allowed = [{ address: anyAddress }];
+  const { cluster, close } = await createDockerWorld({ ...run, ...options, allowed, target: targetOn(image) });
   const failures = new Map<string, string>();
   const attempt = async (name: string, inject: () => Promise<ActiveFault | undefined>): Promise<void> => {
     const failure = names.includes(name) ? await inject().then(failureOf).catch(reasonOf) : undefined;

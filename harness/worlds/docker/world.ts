@@ -8,6 +8,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { Agent } from 'node:http';
+import type { AllowedAddress } from '../../core/model/stack/allowed-address.ts';
 import { withPlainStatus } from '../../core/model/stack/plain-status.ts';
 import { isSystem } from '../../core/model/target-kinds.ts';
 import { assembledNote, type Evidence, type NodeId } from '../../core/model/types.ts';
@@ -15,6 +16,7 @@ import type { World, WorldOptions } from '../../core/model/world.ts';
 import { defined } from '../../core/util/defined.ts';
 import { HarnessError } from '../../core/util/errors.ts';
 import type { AgentLink } from './agent-link.ts';
+import { createBoundary } from './boundary.ts';
 import { createCallRecording } from './calls.ts';
 import { type ClientPorts, createClientPorts } from './clients/client-ports.ts';
 import { createContainerProgram } from './clients/client-program.ts';
@@ -58,6 +60,8 @@ export interface DockerOptions {
   readonly onTimed?: (what: 'started' | 'stopped', phases: Phases) => void;
   /** Never contact an image registry. Default: the value of `PITCHPOLE_OFFLINE`. */
   readonly offline?: boolean | undefined;
+  /** What the containers may connect to outside the run. Default: nothing. */
+  readonly allowed?: readonly AllowedAddress[];
   /** Keep the containers and network after the run. The first sweep after this process has exited removes them. */
   readonly keep?: boolean;
   /** Do not remove the leftovers of dead runs first. */
@@ -105,9 +109,9 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     recordsCalls: calls !== undefined,
   };
   const outside = target.system?.stubs && createOutside({ ...options, ...parts });
-
+  const boundary = createBoundary({ ...options, ...parts });
   const clientPorts = createClientPorts(run, needsRelays(options));
-  const shared = { run, engine, labels, outside, http, clientPorts, disks, ...ofProgram };
+  const shared = { run, engine, labels, outside, boundary, http, clientPorts, disks, ...ofProgram };
   let agent: AgentLink | undefined;
   let containers: readonly ContainerNode[] = [];
   const close = async (): Promise<void> => {

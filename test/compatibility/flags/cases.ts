@@ -71,6 +71,7 @@ export const values: Readonly<Record<Exclude<SettingName, 'world'>, string | tru
   repeat: '2',
   build: true,
   offline: true,
+  allowAddress: '192.0.2.1',
   keepCluster: true,
   reporter: 'line',
   json: true,

@@ -46,6 +46,8 @@ export interface SystemContainer {
    * image's only volume instead of `/data` as the data folder. `composeFile` sets this.
    */
   readonly dockerDefaults?: boolean;
+  /** `--allow-address` does not apply to it. `composeFile` sets this if all its networks are `internal`. Default: false. */
+  readonly internal?: boolean;
   /** Decides when the container is ready, unless `System.ready` does. */
   readonly healthCheck?: HealthCheck;
   /** Nodes and helpers that must be ready before this container starts. */

@@ -1,11 +1,13 @@
-/** The requests about the programs in a container: their assertions, and what a client program may reach. */
+/** The requests about the programs in a container: their assertions, and what they may reach. */
+
 import { mainProcess } from './context.ts';
 import { AssertionFiles } from './files/assertions.ts';
+import { closeBoundary } from './network/boundary.ts';
 import { confine } from './network/confinement.ts';
 import type { AgentEvent, AgentRequest } from './protocol.ts';
 import type { EngineCall } from './removal.ts';
 
-type ProgramRequest = Extract<AgentRequest, { do: 'follow-assertions' | 'read-assertions' | 'confine' }>;
+type ProgramRequest = Extract<AgentRequest, { do: 'follow-assertions' | 'read-assertions' | 'confine' | 'boundary' }>;
 
 export function createProgramRequests(
   call: EngineCall,
@@ -17,6 +19,7 @@ export function createProgramRequests(
     if (request.do === 'follow-assertions') assertionFiles.follow(request.node, pid);
     if (request.do === 'read-assertions') assertionFiles.readAll();
     if (request.do === 'confine' && pid !== undefined) await confine(pid, request.addresses);
+    if (request.do === 'boundary') await closeBoundary(request, emit);
     return {};
   };
 }

@@ -106,6 +106,22 @@ export type CallRequest =
   /** Delivers what the trap holds, or discards it and resets the connection. Returns evidence. */
   | { readonly do: 'release-call'; readonly trap: number; readonly isReset: boolean };
 
+/** A way out of the run. Each address is an IPv4 address or network. */
+export interface Opening {
+  readonly from: string;
+  readonly to: string;
+  /** Default: all. */
+  readonly port?: number;
+  readonly onlyUdp?: boolean;
+}
+
+export interface BoundaryRequest {
+  readonly bridge: string;
+  /** The first three numbers of the run's addresses. */
+  readonly prefix: string;
+  readonly openings: readonly Opening[];
+}
+
 export interface OutsideRequest {
   readonly bridge: string;
   /** The agent's address on the run's network. */
@@ -173,6 +189,8 @@ export type AgentRequest =
   | { readonly do: 'store'; readonly method: keyof StoreRequests; readonly values: readonly unknown[] }
   /** Fails if the kernel has no XFS. */
   | { readonly do: 'examine-xfs' }
+  /** Blocks the containers' connections to anything outside the run. */
+  | ({ readonly do: 'boundary' } & BoundaryRequest)
   /** Starts answering name lookups and relaying the connections to stubs. */
   | ({ readonly do: 'outside' } & OutsideRequest)
   /** Also relays the connections to another address. */
@@ -272,6 +290,8 @@ export interface AgentEvent {
   /** Why no more calls will be reported. */
   readonly captureEnded?: string;
   readonly relayed?: Relayed;
+  /** A container, by its address, has tried to connect to an address and port outside the run. */
+  readonly blocked?: { readonly from: string; readonly to: string };
   /** The next text of a container's file of assertions. */
   readonly assertions?: { readonly node: NodeId; readonly text: string; readonly isStart: boolean };
   /** A container, by its address, has looked up a name that does not exist. */

@@ -9,7 +9,6 @@ import { composeLabels, hasApi, partLabel, reasonOf } from '../engine/engine.ts'
 import type { ResourceLimits } from '../engine/resources.ts';
 import type { Bind } from '../storage/volumes.ts';
 import type { OutsideAccess } from '../stubs/outside.ts';
-import { extraHost } from './extra-hosts.ts';
 
 /** What the run decides about a container. */
 export interface Placement {
@@ -63,7 +62,7 @@ export function containerOptions(
     ExposedPorts: byPort(() => ({})),
     Healthcheck: healthCheckOf(setting),
     HostConfig: {
-      ...hostConfigOf(runtimeOptions, address),
+      ...hostConfigOf(runtimeOptions),
       ...limits,
       ...defined({ Init: setting.init }),
       MemorySwap: limits.Memory,
@@ -136,7 +135,10 @@ function refuseUnsafe(id: NodeId, options: RuntimeOptions): void {
   throw new HarnessError({ code: 'bad-usage', message, hint: 'Remove these for the test.' });
 }
 
-const hostConfigOf = ({ ulimits, ...options }: RuntimeOptions, address: string): Docker.HostConfig =>
+/** Turns `name=address` into the engine's syntax, in which an IPv6 address has no brackets. */
+export const extraHost = (entry: string): string => entry.replace(/=\[?(.*?)\]?$/, ':$1');
+
+const hostConfigOf = ({ ulimits, ...options }: RuntimeOptions): Docker.HostConfig =>
   defined({
     CapAdd: options.cap_add,
     CgroupnsMode: options.cgroup,
@@ -145,7 +147,7 @@ const hostConfigOf = ({ ulimits, ...options }: RuntimeOptions, address: string):
     Dns: options.dns?.slice(),
     DnsOptions: options.dns_opt?.slice(),
     DnsSearch: options.dns_search?.slice(),
-    ExtraHosts: options.extra_hosts?.map((entry) => extraHost(entry, address)),
+    ExtraHosts: options.extra_hosts?.map(extraHost),
     GroupAdd: options.group_add?.slice(),
     IpcMode: options.ipc,
     OomScoreAdj: options.oom_score_adj,

@@ -11,6 +11,7 @@ import { startAll, untilAssembled } from '../../common/start-up/start-up.ts';
 import { createTasks, type Tasks } from '../../common/tasks.ts';
 import type { Abilities } from '../agent/protocol.ts';
 import { type AgentLink, startAgent } from '../agent-link.ts';
+import type { Boundary } from '../boundary.ts';
 import { nodeProgram } from '../bundle.ts';
 import type { ClientPorts } from '../clients/client-ports.ts';
 import type { Engine } from '../engine/engine.ts';
@@ -42,6 +43,7 @@ export interface StartUpOptions
   readonly progress: ((text: string) => void) | undefined;
   readonly logOf: ((node: NodeId) => string) | undefined;
   readonly outside: Outside | undefined;
+  readonly boundary: Boundary | undefined;
   isOver(): boolean;
   /** Called as soon as the agent runs, so that the caller can stop it even if start-up fails. */
   onAgent(agent: AgentLink): void;
@@ -142,7 +144,12 @@ async function create(
 ): Promise<Map<NodeId, Promise<StartingContainer>>> {
   const { engine, run, labels, target, variant, roles, seed, prepared } = options;
   const isolated = isIsolated(target);
-  const { name: network, prefix } = await createNetwork(engine, `pitchpole-${run}`, labels, isolated);
+  const { name: network, prefix } = await createNetwork(
+    engine,
+    `pitchpole-${run}`,
+    labels,
+    options.boundary?.hasOpenings,
+  );
   const addresses = Object.fromEntries(prepared.all.map((id, index) => [id, `${prefix}.${index + 11}`]));
   const wallEpoch = Date.now();
   const settingOf = (self: NodeId): SystemContainer =>
@@ -154,7 +161,11 @@ async function create(
   const binds = await createVolumes({ ...options, image: prepared.base, settings, disks });
   options.phases.end('network and volumes');
   const link = await agent;
-  const [outside] = await Promise.all([options.outside?.start(link, addresses), options.onNetwork?.(link, addresses)]);
+  const [outside] = await Promise.all([
+    options.outside?.start(link, addresses),
+    options.onNetwork?.(link, addresses),
+    options.boundary?.close(link, prefix, addresses),
+  ]);
   options.phases.end('fault agent');
   const fleet = { ...options, ...prepared, network, isolated, outside, addresses, binds, program };
   const createOne = async (id: NodeId, setting: SystemContainer): Promise<StartingContainer> => {

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { ignoreIfGone, partLabel } from '../engine/engine.ts';
-import { extraHost } from '../nodes/extra-hosts.ts';
+import { extraHost } from '../nodes/container-options.ts';
 import { createAddresses } from './addresses.ts';
 import { mapToCopies, overlapping } from './copies.ts';
 import { bindOf, escaped, type Project, type Service, unescaped, type VolumeUse, volumeUseOf } from './project.ts';
@@ -107,7 +107,7 @@ function networkOf(
   const aliases = Object.values(networks).flatMap((network) => network?.aliases ?? []);
   return {
     networks: { default: { ipv4_address: address, aliases: [...new Set(aliases)] } },
-    extra_hosts: [...new Set([...hosts, ...own.map((entry) => extraHost(entry.replace(/[:=]/, '='), address))])],
+    extra_hosts: [...new Set([...hosts, ...own.map((entry) => extraHost(entry.replace(/[:=]/, '=')))])],
   };
 }
 
