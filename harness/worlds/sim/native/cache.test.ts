@@ -121,3 +121,14 @@ test('others cannot read an entry, even if they can read the cache', async () =>
   chmodSync(openCache(), 0o755);
   expect(statSync(await lookUp()).mode & 0o077).toBe(0);
 });
+
+test('a cache that cannot be written serves what it has, and says what to do for the rest', async () => {
+  const files = await lookUp();
+  // Even root cannot write a file in the place of a folder.
+  const stamp = `${dirname(files)}.last-used`;
+  rmSync(stamp);
+  mkdirSync(stamp);
+  expect([await lookUp(), builds]).toEqual([files, 1]);
+  rmSync(dirname(files), { recursive: true });
+  await expect(lookUp()).rejects.toMatchObject({ code: 'missing', hint: expect.stringContaining('XDG_CACHE_HOME') });
+});

@@ -51,7 +51,12 @@ async function findOrBuild(name: string, build: Builder): Promise<string> {
     const entry = join(cache, number === 1 ? name : `${name}-${number}`);
     const exists = lstatSync(entry, { throwIfNoEntry: false }) !== undefined;
     if (exists && !isIntact(entry)) continue;
-    writeFileSync(`${entry}${stampSuffix}`, basename(entry));
+    try {
+      writeFileSync(`${entry}${stampSuffix}`, basename(entry));
+    } catch (cause) {
+      // A cache that cannot be written serves what it has.
+      if (!exists) throw unwritable(cache, cause);
+    }
     if (!exists) await buildEntry(cache, entry, build);
     return join(entry, layout.files);
   }
@@ -90,14 +95,17 @@ export function openCache(): string {
     mkdirSync(cache, { recursive: true, mode: 0o700 });
     return cache;
   } catch (cause) {
-    throw new HarnessError({
-      code: 'missing',
-      message: `Cannot create the cache folder ${cache}: ${errorMessage(cause)}.`,
-      hint: 'Set XDG_CACHE_HOME to a folder that you can write to.',
-      cause,
-    });
+    throw unwritable(cache, cause);
   }
 }
+
+const unwritable = (cache: string, cause: unknown): HarnessError =>
+  new HarnessError({
+    code: 'missing',
+    message: `Cannot write to the cache folder ${cache}: ${errorMessage(cause)}.`,
+    hint: 'Set XDG_CACHE_HOME to a folder that you can write to.',
+    cause,
+  });
 
 function removeUnused(cache: string): void {
   for (const stamp of readdirSync(cache).filter((name) => !name.startsWith('.') && name.endsWith(stampSuffix))) {
