@@ -7,6 +7,7 @@
  * A time is text with a unit or a share of the run. A bare number is nanoseconds, which is what `seconds(2)` returns in
  * a config file.
  */
+
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type * as Zod from 'zod';
@@ -15,6 +16,7 @@ import type { FaultPlan, Span } from '../../harness/core/model/target.ts';
 import type { Nanos } from '../../harness/core/model/types.ts';
 import { type Duration, parseDuration } from '../../harness/core/util/duration.ts';
 import { errorMessage, HarnessError } from '../../harness/core/util/errors.ts';
+import { nestingProblemOf } from '../../harness/core/util/input-limits.ts';
 import { decodeText } from '../../harness/histories/formats/decode.ts';
 import { presetNames, presets } from '../../nemeses/presets.ts';
 import { suggestion } from './values.ts';
@@ -29,6 +31,8 @@ export function readFaultPlan(text: string, name: string): readonly FaultPlan[] 
   } catch (cause) {
     throw invalidPlan(`${name} is not JSON: ${errorMessage(cause).replace(/\s+/g, ' ')}.`);
   }
+  const problem = nestingProblemOf(value);
+  if (problem !== undefined) throw invalidPlan(`${name} ${problem}.`);
   const parsed = plansSchema().safeParse(Array.isArray(value) ? value : [value]);
   if (parsed.success) return parsed.data.map(resolveFaultPlan);
   const [issue] = parsed.error.issues;

@@ -1,10 +1,14 @@
 /** Reads a steps file. Each refusal names its line. */
-import { isNode, LineCounter, parseDocument } from 'yaml';
+
+import { type Document, isNode, LineCounter, parseDocument } from 'yaml';
 import { z } from 'zod';
+import { truncate } from '../../harness/core/measure/format.ts';
 import type { Changes } from '../../harness/core/model/types.ts';
 import type { Move, Round, RoundStep, Trigger } from '../../harness/core/search/round.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
+import { nestingProblemOf, tooDeep } from '../../harness/core/util/input-limits.ts';
+import { isTooDeep } from '../../harness/worlds/compose/yaml-depth.ts';
 import { suggestion } from '../options/values.ts';
 import { fileSchema, moves, stepSchema, triggers } from './schema.ts';
 
@@ -26,6 +30,7 @@ interface Source {
 
 /** @throws HarnessError if the text is no steps file */
 export function parseSteps(text: string, file: string): StepsFile {
+  if (isTooDeep(text)) throw refusal(file, 1, `this file ${tooDeep}`, writeItOut);
   const lineCounter = new LineCounter();
   const document = parseDocument(text, { lineCounter, prettyErrors: false });
   const [error] = document.errors;
@@ -33,7 +38,12 @@ export function parseSteps(text: string, file: string): StepsFile {
     const { line } = lineCounter.linePos(error.pos[0]);
     if (error.code === 'MULTIPLE_DOCS')
       throw refusal(file, line, 'a second document begins', 'Give it a file of its own.');
-    throw refusal(file, line, `this is not valid YAML (${error.message})`, 'Correct that line.');
+    throw refusal(
+      file,
+      line,
+      `this is not valid YAML (${truncate(error.message, 2 * maxShownLength)})`,
+      'Correct that line.',
+    );
   }
   function lineOf(path: Path): number {
     const node = document.getIn(path, true);
@@ -54,12 +64,19 @@ export function parseSteps(text: string, file: string): StepsFile {
   };
 }
 
-function contentOf(document: { toJS(): unknown }, file: string): unknown {
+const writeItOut = 'Write each step as a plain mapping.';
+
+function contentOf(document: Document, file: string): unknown {
+  let content: unknown;
   try {
-    return document.toJS();
+    // The library's own limit would refuse a step that is repeated a hundred times.
+    content = document.toJS({ maxAliasCount: -1 });
   } catch (error) {
     throw refusal(file, 1, `this is not valid YAML (${(error as Error).message})`, 'Correct its aliases.');
   }
+  const problem = nestingProblemOf(content);
+  if (problem !== undefined) throw refusal(file, 1, `this file ${problem}`, writeItOut);
+  return content;
 }
 
 function stepOf(given: object, path: Path, source: Source): RoundStep {
@@ -83,10 +100,14 @@ function check<Schema extends z.ZodType>(schema: Schema, value: unknown, at: Pat
   // A misspelled field is also a missing one.
   const issue = issues.find(({ code }) => code === 'unrecognized_keys') ?? (issues[0] as z.core.$ZodIssue);
   const path = [...at, ...issue.path, ...(issue.code === 'unrecognized_keys' ? issue.keys.slice(0, 1) : [])];
-  const [problem, hint] = describe(issue, String(path.findLast((key) => typeof key === 'string') ?? ''));
+  const [problem, hint] = describe(
+    issue,
+    truncate(String(path.findLast((key) => typeof key === 'string') ?? ''), maxShownLength),
+  );
   throw refusal(source.file, source.lineOf(path), problem, hint);
 }
 
+const maxShownLength = 100;
 const manual = 'See docs/reference/steps-files.md in the package.';
 
 function describe(issue: z.core.$ZodIssue, field: string): [problem: string, hint: string] {
@@ -96,7 +117,7 @@ function describe(issue: z.core.$ZodIssue, field: string): [problem: string, hin
   const expected = choices.length > 0 ? `Give one of ${choices.join(', ')}.` : `${issue.message}.`;
   if (issue.input === undefined)
     return [`\`${field}\` is missing`, choices.length > 0 ? expected : `Add it. ${manual}`];
-  const text = typeof issue.input === 'string' ? issue.input : JSON.stringify(issue.input);
+  const text = truncate(typeof issue.input === 'string' ? issue.input : JSON.stringify(issue.input), maxShownLength);
   return [`\`${field}\` does not take \`${text}\``, `${suggestion(text, choices, '')} ${expected}`.trim()];
 }
 

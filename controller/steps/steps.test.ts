@@ -69,3 +69,14 @@ test.each([
     }),
   );
 });
+
+const doubling = Array.from({ length: 40 }, (_, level) => `a${level + 1}: &a${level + 1} [*a${level}, *a${level}]`);
+
+test.each([
+  ['a loop of aliases', withStep('&step { move: roll, role: *step }'), 'has an alias inside'],
+  ['deep nesting', withStep(`${'['.repeat(10_000)}${']'.repeat(10_000)}`), 'has more than 200 levels'],
+  ['aliases that multiply', ['a0: &a0 [1]', ...doubling].join('\n'), 'more than 1,000,000 values'],
+  ['a huge wrong value', withStep(`{ move: ${'x'.repeat(100_000)} }`), /^.{0,200}…`\.$/],
+])('refuses %s in one short sentence', (_, text, message) => {
+  expect(() => parseSteps(text, 'a.yaml')).toThrow(message);
+});

@@ -6,6 +6,7 @@ import type { Json, JsonObject, NodeId, Observation } from '../core/model/types.
 import { defined } from '../core/util/defined.ts';
 import { Refusal, UnknownPath } from '../core/util/errors.ts';
 import { sendPlain } from './http/request.ts';
+import { withLimitedBody } from './http/whole-body.ts';
 import { isObject } from './json.ts';
 import { mistake, preview, requireFunction } from './mistakes.ts';
 
@@ -142,7 +143,7 @@ const statusError = (path: string, status: number): Error =>
 async function request(address: string, path: string): Promise<Response> {
   const { method, url } = targetOf(address, path);
   const response = await fetch(url, { method, signal: AbortSignal.timeout(timeoutMs) });
-  if (response.ok) return response;
+  if (response.ok) return withLimitedBody(response);
   await response.body?.cancel();
   throw statusError(path, response.status);
 }

@@ -6,8 +6,8 @@ import { describe, expect, it } from 'vitest';
 import { sampled } from '#test/testing/sample';
 import type { Json } from '../../core/model/types.ts';
 import { HarnessError } from '../../core/util/errors.ts';
+import { maxDepth } from '../../core/util/input-limits.ts';
 import { type Form, readForms } from './edn-reader.ts';
-import { maxDepth } from './pairing.ts';
 
 const runs = Number(process.env.PORCUPINE_RUNS ?? 1);
 

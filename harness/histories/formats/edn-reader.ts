@@ -5,7 +5,9 @@
  * The parser is hand-written because a file may be gigabytes large or 100,000 brackets deep, and errors need line numbers. It makes
  * one pass with an explicit stack, chunk by chunk. Its tests compare it with the `edn-data` library.
  */
+
 import type { Json, JsonObject } from '../../core/model/types.ts';
+import { maxDepth } from '../../core/util/input-limits.ts';
 import { Names } from '../names.ts';
 import { Shapes } from '../shapes.ts';
 import { createCodeUnits, repeatable, type Text } from '../text.ts';
@@ -25,7 +27,7 @@ import {
   wordOf,
 } from './edn-words.ts';
 import { type OpMap, opLayout } from './op-maps.ts';
-import { malformed, maxDepth, maxValues, operationTooLarge } from './pairing.ts';
+import { malformed, maxValues, operationTooLarge } from './pairing.ts';
 
 /** Its `hasTuple` says whether its `:value` is a `[key value]` pair that was tagged `#jepsen.independent/tuple`. */
 export type Form = Required<OpMap>;

@@ -3,12 +3,14 @@
  * JavaScript would round. Such integers are quoted before parsing, because two values that round to the same number would
  * cause a wrong verdict.
  */
+
 import type { Json } from '../../core/model/types.ts';
+import { maxDepth } from '../../core/util/input-limits.ts';
 import { Shapes } from '../shapes.ts';
 import { createCodeUnits, repeatable, type Text } from '../text.ts';
 import { ambiguousEscape, followsStrayByte } from './decode.ts';
 import { opLayout } from './op-maps.ts';
-import { malformed, maxDepth, maxValues, operationTooLarge } from './pairing.ts';
+import { malformed, maxValues, operationTooLarge } from './pairing.ts';
 
 export interface Surveyed {
   readonly value: Json;

@@ -156,9 +156,6 @@ export const unsupportedRecords = (file: string, line: number, fields: readonly 
     hint: 'Convert them to Jepsen operations, in time order: {"process": 0, "type": "invoke", "f": "write", "value": 1} for each call, and the same with the type "ok", "fail" or "info" for its result.',
   });
 
-/** Deeper than any real history, and shallow enough for code that recurses over the values. */
-export const maxDepth = 200;
-
 /** The most values in one operation. This rejects a huge vector in about a second, before it fills the heap. */
 export const maxValues = 10_000_000;
 

@@ -58,3 +58,19 @@ it('an `inspect` path may redirect', async () => {
   const target = { system: statusHooks({ inspect: '/status' }, () => true) } as Target;
   expect(await withPlainStatus(target, {}).system?.inspect?.(address, 'n1')).toEqual({ term: 1 });
 });
+
+const megabyte = Buffer.alloc(2 ** 20);
+const tooLarge: Record<string, RequestListener> = {
+  endless(_, response) {
+    response.on('drain', () => response.write(megabyte)).write(megabyte);
+  },
+  compressed: (_, response) => response.writeHead(200, gzip).end(gzipSync(Buffer.alloc(65 * 2 ** 20), { level: 1 })),
+};
+
+it.each(Object.entries(tooLarge))('a response that is too large and %s is refused', async (_, listener) => {
+  const url = new URL(`http://${await serve(listener)}`);
+  for (const send of [viaFetch, sendPlain]) {
+    const reply = await send({}, url, { headers: {}, timeoutMs: 60_000 });
+    await expect(reply.text()).rejects.toMatchObject({ code: 'bad-input', message: expect.stringContaining('64 MiB') });
+  }
+});

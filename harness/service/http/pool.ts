@@ -2,7 +2,10 @@
  * Sends a request straight to the connection pool of `fetch`, whose web streams take most of a busy controller's CPU time. The
  * headers and the errors are those of `fetch`.
  */
+
 import type { PlainRequest } from '../../core/model/target.ts';
+import { HarnessError } from '../../core/util/errors.ts';
+import { answerTooLarge, maxAnswerBytes } from '../../core/util/input-limits.ts';
 import { responseText } from '../../worlds/common/response-text.ts';
 import type { HttpHeaders, Reply } from './request.ts';
 
@@ -35,6 +38,7 @@ export async function viaPool(pool: Dispatcher, request: PlainRequest): Promise<
 const dispatch = (pool: Dispatcher, { url, method, headers, body, timeoutMs }: PlainRequest): Promise<Reply> =>
   new Promise((resolve, reject) => {
     const parts: Buffer[] = [];
+    let size = 0;
     let endBody: ((body: Body) => void) | undefined;
     let abort: ((reason: Error) => void) | undefined;
     let timeout: Error | undefined;
@@ -63,7 +67,13 @@ const dispatch = (pool: Dispatcher, { url, method, headers, body, timeoutMs }: P
         });
         resolve(replyOf(url, status, namesAndValues, ended));
       },
-      onData: (bytes: Buffer) => void parts.push(bytes),
+      onData(bytes: Buffer) {
+        size += bytes.length;
+        if (size <= maxAnswerBytes) return void parts.push(bytes);
+        const error = answerTooLarge();
+        fail(error);
+        abort?.(error);
+      },
       onComplete() {
         clearTimeout(timer);
         endBody?.({ kind: 'whole', bytes: Buffer.concat(parts) });
@@ -85,7 +95,7 @@ function replyOf(url: URL, status: number, namesAndValues: readonly Buffer[], en
     try {
       return responseText(body.bytes, headers.get('content-encoding') ?? '');
     } catch (cause) {
-      throw new TypeError('terminated', { cause });
+      throw cause instanceof HarnessError ? cause : new TypeError('terminated', { cause });
     }
   };
   return { status, ok: status < 300, headers, redirected: false, url: url.href, text };

@@ -3,6 +3,7 @@
 import type { Connection } from '../../core/model/target.ts';
 import { defined } from '../../core/util/defined.ts';
 import { type Dispatcher, poolOf, viaPool } from './pool.ts';
+import { withLimitedBody } from './whole-body.ts';
 
 export type HttpHeaders = Readonly<Record<string, string>>;
 
@@ -38,7 +39,9 @@ export function viaFetch(
   const isSimulated = http !== undefined;
   const body = typeof request.body === 'string' && !isSimulated ? request.body : undefined;
   const dispatching: object = host === undefined && body === undefined ? {} : { dispatcher: restoring(host, body) };
-  return fetch(url, { ...request, redirect: 'manual', signal: AbortSignal.timeout(timeoutMs), ...dispatching });
+  return fetch(url, { ...request, redirect: 'manual', signal: AbortSignal.timeout(timeoutMs), ...dispatching }).then(
+    withLimitedBody,
+  );
 }
 
 /**

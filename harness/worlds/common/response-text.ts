@@ -1,5 +1,7 @@
 /** Decodes the body of an HTTP response as `fetch` does. */
+
 import { brotliDecompressSync, constants, gunzipSync, inflateRawSync, inflateSync } from 'node:zlib';
+import { answerTooLarge, maxAnswerBytes } from '../../core/util/input-limits.ts';
 
 /** Decompresses the body and drops a byte order mark. `codings` is the header `Content-Encoding`. */
 export const responseText = (body: Buffer, codings: string): string =>
@@ -7,11 +9,8 @@ export const responseText = (body: Buffer, codings: string): string =>
     .toString()
     .replace(/^\uFEFF/, '');
 
-/** A longer body would not fit in a string. */
-const maxBodyBytes = 500e6;
-
 /** Like `fetch`, these accept a stream without its last block. */
-const zlibOptions = { finishFlush: constants.Z_SYNC_FLUSH, maxOutputLength: maxBodyBytes };
+const zlibOptions = { finishFlush: constants.Z_SYNC_FLUSH, maxOutputLength: maxAnswerBytes };
 const decoders = new Map<string, (body: Buffer) => Buffer>([
   ['gzip', (body) => gunzipSync(body, zlibOptions)],
   ['x-gzip', (body) => gunzipSync(body, zlibOptions)],
@@ -24,5 +23,9 @@ const decoders = new Map<string, (body: Buffer) => Buffer>([
 function decompress(body: Buffer, codings: string): Buffer {
   const steps = codings.split(',').map((coding) => decoders.get(coding.trim().toLowerCase()));
   if (body.length === 0 || !steps.every((step) => step !== undefined)) return body;
-  return steps.reduceRight((bytes, step) => step(bytes), body);
+  try {
+    return steps.reduceRight((bytes, step) => step(bytes), body);
+  } catch (error) {
+    throw (error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE' ? answerTooLarge() : error;
+  }
 }

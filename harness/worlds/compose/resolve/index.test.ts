@@ -19,6 +19,11 @@ describe('the files', () => {
     expect(files.map((file) => basename(file))).toEqual(names.slice(0, count));
   });
 
+  test('one that is nested too deeply is refused before any resolver reads it', () => {
+    const file = writeProject({ 'compose.yaml': `x-a: ${'['.repeat(10_000)}${']'.repeat(10_000)}` });
+    expect(() => resolveProject([file])).toThrow(refusal(expect.stringContaining('more than 200 levels of nesting')));
+  });
+
   test('a folder is not a Compose file', () => {
     const folder = dirname(writeProject({ 'compose.yaml': serviceWith() }));
     expect(() => builtIn(folder)).toThrow(refusal(`There is no Compose file at \`${folder}\`.`));

@@ -1,7 +1,10 @@
 /** Resolves Compose files into one project: with Docker Compose if it is installed, otherwise with the built-in reader. */
-import { statSync } from 'node:fs';
+
+import { readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { HarnessError } from '#harness/core/util/errors';
+import { tooDeep } from '#harness/core/util/input-limits';
+import { isTooDeep } from '../yaml-depth.ts';
 import { resolveBuiltIn } from './built-in/project.ts';
 import { findCompose, projectFlags, resolveWithCompose } from './docker-compose.ts';
 import { INSTALL_COMPOSE, type Resolution } from './request.ts';
@@ -59,6 +62,7 @@ export function resolveProject(files: readonly string[], options: ResolveOptions
     environment,
   };
   const flags = projectFlags(request);
+  request.files.forEach(refuseDeepNesting);
 
   const resolver = options.resolver ?? (environment.PITCHPOLE_COMPOSE === 'built-in' ? 'built-in' : undefined);
   const compose = resolver === 'built-in' ? undefined : findCompose(environment);
@@ -68,6 +72,23 @@ export function resolveProject(files: readonly string[], options: ResolveOptions
     throw new HarnessError({ code: 'bad-usage', message: 'Docker Compose is not installed.', hint: INSTALL_COMPOSE });
   }
   return { ...resolveBuiltIn(request), files: request.files, resolver: 'built-in', flags };
+}
+
+/** Docker Compose would accept more than the code that reads its output. */
+function refuseDeepNesting(file: string): void {
+  let text: string;
+  try {
+    text = readFileSync(file, 'utf8');
+  } catch {
+    // The resolver says why.
+    return;
+  }
+  if (!isTooDeep(text)) return;
+  throw new HarnessError({
+    code: 'bad-usage',
+    message: `The Compose file \`${file}\` ${tooDeep}.`,
+    hint: 'Nest it less.',
+  });
 }
 
 function isFile(path: string): boolean {

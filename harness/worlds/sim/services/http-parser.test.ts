@@ -52,14 +52,22 @@ test.each([
   expect(createResponseParser()(Buffer.concat([head, body]), true)?.body).toBe('[1]');
 });
 
-test('100 MB can arrive in 100,000 segments', { tags: 'release' }, () => {
+test('60 MB can arrive in 60,000 segments', { tags: 'release' }, () => {
   const feed = createResponseParser();
   feed(Buffer.from('HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n'), false);
   const chunk = Buffer.from(`3e8\r\n${'x'.repeat(1000)}\r\n`);
-  for (let count = 0; count < 100_000; count++) feed(chunk, false);
-  expect(feed(Buffer.from('0\r\n\r\n'), false)?.body.length).toBe(100e6);
+  for (let count = 0; count < 60_000; count++) feed(chunk, false);
+  expect(feed(Buffer.from('0\r\n\r\n'), false)?.body.length).toBe(60e6);
 });
 
 test('headers that never end are refused', () => {
   expect(() => parse('x'.repeat(2e6))).toThrow('1 MiB');
+});
+
+test('a body without an end is refused at the limit', () => {
+  const feed = createResponseParser();
+  const megabyte = Buffer.alloc(2 ** 20);
+  feed(Buffer.from('HTTP/1.1 200 OK\r\n\r\n'), false);
+  for (let count = 0; count < 64; count++) feed(megabyte, false);
+  expect(() => feed(megabyte, false)).toThrow('more than 64 MiB');
 });

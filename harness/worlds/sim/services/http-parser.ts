@@ -1,6 +1,7 @@
 /** Reads one HTTP/1.1 response from the bytes of a connection, in time that is linear in their number. */
 
 import type { PlainResponse } from '#harness/core/model/target';
+import { answerTooLarge, maxAnswerBytes } from '#harness/core/util/input-limits';
 import { responseText } from '../../common/response-text.ts';
 
 export interface ParsedResponse extends PlainResponse {
@@ -13,12 +14,12 @@ export interface ParsedResponse extends PlainResponse {
  *
  * @param hasEnded the server has closed the connection, which ends a body without a length
  * @returns undefined if more bytes are needed
- * @throws Error if the bytes are not HTTP
+ * @throws Error if the bytes are not HTTP, and a HarnessError if the body is too large
  */
 export type ResponseParser = (bytes: Uint8Array, hasEnded: boolean) => ParsedResponse | undefined;
 
 export function createResponseParser(): ResponseParser {
-  const input: Input = { unread: Buffer.alloc(0), hasEnded: false };
+  const input: Input = { unread: Buffer.alloc(0), hasEnded: false, bodyBytes: 0 };
   const reading = readResponse(input);
   return (bytes, hasEnded) => {
     input.unread = Buffer.concat([input.unread, bytes]);
@@ -30,6 +31,7 @@ export function createResponseParser(): ResponseParser {
 interface Input {
   unread: Buffer;
   hasEnded: boolean;
+  bodyBytes: number;
 }
 
 /** Yields whenever it needs more bytes. */
@@ -75,6 +77,8 @@ function* readUntil(input: Input, delimiter: string): Reading<string> {
 function* readBytes(input: Input, count: number, parts: Buffer[]): Reading<void> {
   for (let left = count; ; yield) {
     const part = input.unread.subarray(0, left);
+    input.bodyBytes += part.length;
+    if (input.bodyBytes > maxAnswerBytes) throw answerTooLarge();
     parts.push(part);
     input.unread = input.unread.subarray(part.length);
     left -= part.length;

@@ -2,8 +2,10 @@
  * Sends the plain HTTP requests of clients over simulated TCP. `fetch` works in the simulator too, but its web streams take more
  * CPU time than most services need to answer. Connections are reused, and errors are reported, as `fetch` does.
  */
+
 import { milliseconds, seconds } from '#harness/core/model/define';
 import type { PlainRequest, PlainResponse } from '#harness/core/model/target';
+import { HarnessError } from '#harness/core/util/errors';
 import type { Cancel, Machine, Stream } from '../programs/machine.ts';
 import { createResponseParser, type ParsedResponse, type ResponseParser } from './http-parser.ts';
 
@@ -51,7 +53,11 @@ export function createHttpTransport(machine: Machine): (request: PlainRequest) =
     try {
       response = exchange?.parse(bytes, hasEnded);
     } catch (error) {
-      drop(connection, idle, networkError('HPE_INVALID', (error as Error).message));
+      drop(
+        connection,
+        idle,
+        error instanceof HarnessError ? error : networkError('HPE_INVALID', (error as Error).message),
+      );
       return;
     }
     if (exchange === undefined || response === undefined) {

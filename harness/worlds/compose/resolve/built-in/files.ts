@@ -2,7 +2,9 @@
 
 import { readFileSync } from 'node:fs';
 import { isScalar, parseAllDocuments, visit } from 'yaml';
+import { nestingProblemOf, tooDeep } from '#harness/core/util/input-limits';
 import { hasOnlyCrLineEnds } from '#harness/core/util/lines';
+import { isTooDeep } from '../../yaml-depth.ts';
 import { isMapping, type Mapping, mapValues } from '../request.ts';
 import { type Context, refuse, report, within } from './problems.ts';
 import { interpolate } from './variables.ts';
@@ -30,6 +32,7 @@ export function readYaml(file: string, at: Context): Mapping {
   const text = orRefuse('is not UTF-8 text', () => new TextDecoder(utf16Of(bytes), { fatal: true }).decode(bytes));
   if (/(?![\t\n\r])[\p{Cc}\u2028\u2029]/u.test(text)) refuse('contains control characters');
   const source = text.replace(/\r\n?/g, '\n');
+  if (isTooDeep(source)) refuse(tooDeep);
   const [document, second] = parseAllDocuments(source, {
     schema: 'failsafe',
     merge: true,
@@ -55,15 +58,11 @@ export function readYaml(file: string, at: Context): Mapping {
       else if (typeof value !== 'string') report(at, `has the key \`${node.value}\`, which must be quoted`);
     },
   });
-  const root: unknown = orRefuse('has an invalid alias or merge', () =>
-    rejectCycles(document.toJS({ maxAliasCount: 1e4 })),
-  );
+  const root: unknown = orRefuse('has an invalid alias or merge', () => document.toJS({ maxAliasCount: 1e4 }));
+  const problem = nestingProblemOf(root);
+  if (problem !== undefined) refuse(problem);
   return isMapping(root) ? root : refuse('is not a mapping with `services`');
 }
-
-/** Copies a value, which throws a RangeError if an alias refers to its own ancestor. */
-const rejectCycles = (value: unknown): unknown =>
-  Array.isArray(value) ? value.map(rejectCycles) : isMapping(value) ? mapValues(value, rejectCycles) : value;
 
 function orRefuse<T>(reason: string, action: () => T): T {
   try {

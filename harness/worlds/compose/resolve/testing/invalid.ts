@@ -7,7 +7,7 @@ export const INVALID: readonly (readonly [reason: string, file: string | Uint8Ar
   ['keys must be unique', `x-b: &b { tty: true }\n${serviceWith('<<: *b', '<<: *b')}`],
   ['is not UTF-8 text', Buffer.from(`# é\n${serviceWith()}`, 'latin1')],
   ['contains control characters', Buffer.from(serviceWith(), 'utf16le')],
-  ['has an invalid alias', 'services: &all\n  a: *all\n'],
+  ['has an alias inside', 'services: &all\n  a: *all\n'],
   ['has the key `1`', 'services: { 1: { image: a } }'],
   ['`web` is not supported', 'web: { image: a }'],
   ['`services.a` has neither `image` nor `build`', 'services: { a: { command: go } }'],
