@@ -74,7 +74,7 @@ export function markdownSummary(suite: SuiteResult, workspace?: string): string 
     const time = durationText(finding.milliseconds * 1e6);
     return `| ${statusGlyph(status)} ${statusLabel(status)}${until}${reason} | ${escaped(finding.pattern.id)} | ${escaped(finding.pattern.title)} | ${time} |`;
   });
-  return [
+  return withinLimit([
     `## pitchpole: ${outcomesText(statuses) || 'nothing was run'}${partial === undefined ? '' : ` (partial: ${partial})`}`,
     `${done} in ${durationText(suite.milliseconds * 1e6)}, base seed \`${seedText(suite.baseSeed)}\`.`,
     ...[...(suite.missing ?? []), ...untestedServices(suite.findings), ...linesBesideKnown(suite.findings)].map(
@@ -95,7 +95,21 @@ export function markdownSummary(suite: SuiteResult, workspace?: string): string 
       .map((finding) => `**${escaped(finding.pattern.id)}**: ${pointSummary(finding).map(escaped).join('\n- ')}`),
     `<details><summary>${plural(rows.length, 'pattern')}</summary>\n\n| result | pattern | title | duration |\n| --- | --- | --- | --- |\n${rows.join('\n')}\n\n</details>`,
     '',
-  ].join('\n\n');
+  ]).join('\n\n');
+}
+
+/** GitHub drops a step's whole summary above 1 MiB. This leaves room for what else the step adds. */
+const maxSummaryBytes = 900_000;
+
+/** Leaves out the blocks that do not fit. The urgent ones come first. */
+function withinLimit(blocks: readonly string[]): readonly string[] {
+  let bytes = 0;
+  const tooMany = blocks.findIndex((block) => {
+    bytes += Buffer.byteLength(block) + '\n\n'.length;
+    return bytes > maxSummaryBytes;
+  });
+  if (tooMany < 0) return blocks;
+  return [...blocks.slice(0, tooMany), '**The rest does not fit into a job summary. The report has all results.**', ''];
 }
 
 function changeBlocks(suite: SuiteResult): string[] {

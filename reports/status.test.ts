@@ -131,3 +131,10 @@ describe("a user's own system", () => {
     expect(outputsOf(ownFinding('regressed', 'docker', 'Incident 12')).page).toContain('Source: Incident 12');
   });
 });
+
+it('keeps the job summary within the limit of GitHub, and says that it is cut', () => {
+  const findings = Array.from({ length: 3000 }, () => ({ ...fixtureFinding(), skipped: 'x'.repeat(400) }));
+  const summary = markdownSummary(fixtureSuite(findings));
+  expect(Buffer.byteLength(summary)).toBeLessThan(2 ** 20);
+  expect(summary).toMatch(/^## pitchpole.*does not fit into a job summary/s);
+});

@@ -34,6 +34,7 @@ export interface ReplayCheck {
 }
 
 const otherRelease = 'probably because another release stored it';
+const cutShort = 'the stored history was cut short, so it lacks the end of its run';
 const spin = 'probably because the simulator had to stop a spinning thread after real time';
 const causes = "because the application's code, its packages, its environment, a server or Node.js has changed";
 
@@ -68,7 +69,7 @@ export function createReplayCheck(options: ReplayCheckOptions): ReplayCheck {
       const hasSpun = run.history.events.some(({ data }) => data === stoppedSpin);
       const otherwise = hasSpun ? spin : causes;
       const cause = stored !== undefined && isOfOtherRelease(stored.header) ? otherRelease : otherwise;
-      if (!isSame) report([`it is another execution, ${cause}`]);
+      if (!isSame) report([stored?.complete === false ? cutShort : `it is another execution, ${cause}`]);
       return found;
     },
   };

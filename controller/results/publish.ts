@@ -68,6 +68,8 @@ export interface Results {
   progress(progress: SuiteProgress): void;
   /** Shows a finding as soon as it is known. Returns it as it will be stored. */
   finding(finding: Finding): Finding;
+  /** Stores the result so far as an interrupted one, for `merge` and `report` if this process is killed. */
+  checkpoint(soFar: Produced): void;
 }
 
 /** What is missing is taken from the request. */
@@ -136,6 +138,29 @@ async function runAndStore(context: Context, request: Request, produce: Produce)
     patterns,
     ...defined({ shard, targets, resume, search: request.search }),
   };
+  function suiteOf(produced: Produced, interrupted: boolean): SuiteResult {
+    const findings = produced.findings.map(complete);
+    const command = [...request.command, ...configFlags(project.configFile, context.folder), ...suiteWords(project)];
+    return {
+      id: store.id,
+      version,
+      world,
+      baseSeed,
+      seeds,
+      milliseconds: findings.reduce((sum, { milliseconds }) => sum + milliseconds, 0),
+      ...(warnings.length > 0 && { warnings }),
+      ...produced,
+      findings,
+      ...filesOfErrors(store.folder, findings),
+      ...((isFollowUp || context.isFollowUp || request.isApart) && { followUp: true }),
+      interrupted,
+      environment: {
+        ...describeMachine(version, command),
+        ...produced.environment,
+        ...describeProvenance(findings.map(({ provenance }) => provenance)),
+      },
+    };
+  }
   try {
     for (const reporter of reporters) reporter.start(start);
     const produced = await produce({
@@ -150,28 +175,9 @@ async function runAndStore(context: Context, request: Request, produce: Produce)
         for (const reporter of reporters) reporter.finding(completed);
         return completed;
       },
+      checkpoint: (soFar) => store.write(() => store.saveResult(suiteOf(soFar, true))),
     });
-    const findings = produced.findings.map(complete);
-    const command = [...request.command, ...configFlags(project.configFile, context.folder), ...suiteWords(project)];
-    const suite: SuiteResult = {
-      id: store.id,
-      version,
-      world,
-      baseSeed,
-      seeds,
-      milliseconds: findings.reduce((sum, { milliseconds }) => sum + milliseconds, 0),
-      ...(warnings.length > 0 && { warnings }),
-      ...produced,
-      findings,
-      ...filesOfErrors(store.folder, findings),
-      ...((isFollowUp || context.isFollowUp || request.isApart) && { followUp: true }),
-      interrupted: signal.aborted || (purpose === 'merge' && produced.interrupted === true),
-      environment: {
-        ...describeMachine(version, command),
-        ...produced.environment,
-        ...describeProvenance(findings.map(({ provenance }) => provenance)),
-      },
-    };
+    const suite = suiteOf(produced, signal.aborted);
     store.release();
     const warn = (text: string): void => context.stderr.write(`${text}\n`);
     const result = nights ? comparedWithNights(suite, nights, warn) : comparedWithNeighbours(suite, store.folder);
@@ -181,7 +187,7 @@ async function runAndStore(context: Context, request: Request, produce: Produce)
         ? []
         : await writeReportFiles(result, store.folder, settings, isFollowUp ? {} : context.variables);
     for (const reporter of reporters) reporter.end(result, paths);
-    for (const remark of known.remarks(findings)) warn(remark);
+    for (const remark of known.remarks(suite.findings)) warn(remark);
     if (signal.reason === 'full')
       throw diskFullError(store.folder, settings.results === undefined ? '--out' : '--results');
     const exitCode = exitCodeOfSuite(result, settings);

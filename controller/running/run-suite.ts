@@ -117,6 +117,8 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
     const { store } = results;
     const isLarge = world === 'sim' && chosen.length > largeSuite && settings.histories === 'auto';
     const compact = isLarge ? createCompactStore(store, version, servicesAmong(chosen)) : undefined;
+    const withStoredFiles = (suite: SuiteResult): SuiteResult =>
+      compact === undefined ? suite : { ...suite, findings: suite.findings.map(compact.withFiles) };
     const bail = new AbortController();
     const started = await configuration?.start(store.folder, results.signal);
     // A known failure passes the suite, so it must not keep other points and seeds from being tried.
@@ -152,13 +154,13 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
       signal: AbortSignal.any([results.signal, bail.signal]),
       environment: { ...clusters?.environment, ...request.servers },
       progress: results.progress,
+      checkpoint: (soFar) => results.checkpoint(withStoredFiles(soFar)),
       finding(finding) {
         compact?.write(finding);
         if (!isAcceptable(results.finding(finding)) && settings.bail) bail.abort();
       },
     });
-    const suite = started?.complete(tested) ?? tested;
-    return compact === undefined ? suite : { ...suite, findings: suite.findings.map(compact.withFiles) };
+    return withStoredFiles(started?.complete(tested) ?? tested);
   });
 }
 

@@ -1,6 +1,6 @@
 /** What a caller passes to `runSuite`, and the progress that it gets back. */
 
-import type { Finding, KnownViolation, Shard } from '../core/model/finding.ts';
+import type { Finding, KnownViolation, Shard, SuiteResult } from '../core/model/finding.ts';
 import type { FailurePattern, Target } from '../core/model/target.ts';
 import type { Nanos, WorldKind } from '../core/model/types.ts';
 import type { PointSelection } from '../core/test/points.ts';
@@ -97,4 +97,6 @@ export interface SuiteOptions {
   readonly environment: Readonly<Record<string, string>>;
   progress?(progress: SuiteProgress): void;
   finding?(finding: Finding): void;
+  /** Gets the result so far after a failure, as if the suite were interrupted then. */
+  checkpoint?(result: SuiteResult): void;
 }

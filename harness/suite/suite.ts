@@ -7,7 +7,7 @@
  */
 
 import { faultCoverageOf } from '../core/matrix/fault-coverage.ts';
-import type { Finding, SuiteResult } from '../core/model/finding.ts';
+import type { Finding, SuiteResult, TestResult } from '../core/model/finding.ts';
 import type { FailurePattern, Target } from '../core/model/target.ts';
 import type { WorldKind } from '../core/model/types.ts';
 import { isOpenEnded, testsOf } from '../core/test/test.ts';
@@ -27,7 +27,7 @@ import { createShares, doneByOthers, onEveryShard } from './shard.ts';
 /** @throws HarnessError if the world is not available. An error in a pattern is reported in its finding. */
 export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
   const startedAt = performance.now();
-  const { world, baseSeed, seeds, store, version, environment, search } = options;
+  const { world, baseSeed, seeds, search } = options;
   const patterns = options.patterns.map((chosen) =>
     isSampled(chosen, options) ? { ...chosen, pattern: sampleOf(chosen.pattern, baseSeed) } : chosen,
   );
@@ -79,7 +79,9 @@ export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
     for (const { test } of planned.filter((other) => !local.includes(other))) {
       elsewhere.push(progressKey(pattern.id, test.name));
     }
-    return jobsOf(suitePattern, local, options, signal, all, log);
+    return jobsOf(suitePattern, local, options, signal, all, log).map(
+      (job): Job => ({ ...job, checkpoint: (runs) => checkpoint(findingSoFar(job, runs, options)) }),
+    );
   });
   all.before = all.done;
   const skippedLate = (job: Job, reason: string): Finding => {
@@ -89,39 +91,73 @@ export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
     return { ...skippedFinding(job, world, reason), ...(untested && { untested }) };
   };
   const finish = (job: Job, runs: TestRuns): void => {
-    const { searched, verified, paired, error, interrupted, buggy, shown } = runs;
-    const evidence = { searched, verified, interrupted, ...defined({ paired: paired && withoutFiles(paired), error }) };
-    const claims = claimsOf(job.pattern, buggy, paired ?? shown);
-    const result = resultOf(
-      { ...runs, ...defined({ claims }) },
-      { ...job, world, repeated: (options.repeat ?? 1) > 1 },
-    );
-    job.state.results[job.index] = shard === undefined ? result : { ...result, evidence };
+    const result = resultOfJob(job, runs, options);
+    job.state.results[job.index] = result;
+    if (result.outcome === 'FAIL') checkpoint(findingSoFar(job, runs, options));
     if (--job.state.remaining > 0) return;
     const finding = runs.sweep?.skipped === undefined ? findingOf(job, world) : skippedLate(job, runs.sweep.skipped);
     findings.set(job.pattern, finding);
     options.finding?.(finding);
   };
 
+  const suiteOf = (listed: readonly Finding[], interrupted: boolean): SuiteResult => ({
+    ...summaryOf(listed, patterns, options, elsewhere),
+    milliseconds: performance.now() - startedAt,
+    interrupted,
+  });
+  const unfinished = new Map<string, Finding>();
+  function checkpoint(finding: Finding): void {
+    unfinished.set(finding.pattern.id, finding);
+    const findingFor = (one: SuitePattern): Finding =>
+      findings.get(one.pattern) ?? unfinished.get(one.pattern.id) ?? skippedFinding(one, world, 'it had not ended');
+    if (finding.outcome === 'FAIL') options.checkpoint?.(suiteOf(patterns.map(findingFor), true));
+  }
+
   if (world === 'sim') {
     await inSimulator(jobs, options, signal, finish).finally(() => log?.save(true));
     if (!signal.aborted) log?.remove();
   } else await inRealTime(jobs, options, finish);
-  const ordered = patterns.flatMap(({ pattern }) => findings.get(pattern) ?? []);
+  return suiteOf(
+    patterns.flatMap(({ pattern }) => findings.get(pattern) ?? []),
+    signal.aborted,
+  );
+}
+
+function resultOfJob(job: Job, runs: TestRuns, { world, repeat = 1, shard }: SuiteOptions): TestResult {
+  const { searched, verified, paired, error, interrupted, buggy, shown } = runs;
+  const evidence = { searched, verified, interrupted, ...defined({ paired: paired && withoutFiles(paired), error }) };
+  const claims = claimsOf(job.pattern, buggy, paired ?? shown);
+  const result = resultOf({ ...runs, ...defined({ claims }) }, { ...job, world, repeated: repeat > 1 });
+  return shard === undefined ? result : { ...result, evidence };
+}
+
+/** The tests of the job's pattern that have ended, and the job itself with these runs. */
+function findingSoFar(job: Job, runs: TestRuns, options: SuiteOptions): Finding {
+  const others = job.state.results.filter((_, index) => index !== job.index);
+  const results = [...others, resultOfJob(job, runs, options)];
+  return findingOf({ ...job, state: { ...job.state, results } }, options.world);
+}
+
+function summaryOf(
+  findings: readonly Finding[],
+  patterns: readonly SuitePattern[],
+  options: SuiteOptions,
+  elsewhere: readonly string[],
+): Omit<SuiteResult, 'milliseconds' | 'interrupted'> {
+  const { world, baseSeed, seeds, store, version, environment, search, shard } = options;
+  const { guided = false, overrides = {}, variants = 'both' } = options;
   const simulated = new Set(world === 'sim' ? patterns.map(({ target }) => target) : []);
-  const coverage = coverageOf(simulated, ordered);
-  const faultCoverage = faultCoverageOf(simulated, ordered);
+  const coverage = coverageOf(simulated, findings);
+  const faultCoverage = faultCoverageOf(simulated, findings);
   return {
     id: store.id,
     version,
     world,
     baseSeed,
     seeds,
-    findings: ordered,
+    findings,
     ...(coverage.length === 0 ? {} : { coverage }),
     ...(faultCoverage.length === 0 ? {} : { faultCoverage }),
-    milliseconds: performance.now() - startedAt,
-    interrupted: signal.aborted,
     environment,
     asked: { variants, guided, overrides, ...(search?.kind === 'timed' && { search: search.time }) },
     ...(shard === undefined ? {} : { shard: { ...shard, elsewhere } }),

@@ -75,7 +75,8 @@ const mustMatch: Readonly<Record<string, (result: ShardResult) => unknown>> = {
   'number of shards': ({ shard }) => shard.of,
   patterns: ({ findings }) => findings.map(({ pattern }) => pattern.id),
   scenarios: ({ findings }) => findings.map(({ pattern }) => testsOf(pattern).map(({ name }) => name)),
-  options: ({ asked }) => asked,
+  // How long a shard searches decides only how many runs it has.
+  options: ({ asked }) => ({ ...asked, search: asked.search !== undefined }),
 };
 
 function refuseMismatch(first: ShardResult, other: ShardResult): void {

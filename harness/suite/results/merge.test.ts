@@ -129,3 +129,16 @@ test('a failure is known only if it is known in every shard that failed', async 
   expect(acceptanceOf(shards, [known, failed])).toBeUndefined();
   expect(acceptanceOf(shards, [passed, known])).toEqual(accepted);
 });
+
+test('a shard that was killed after a failure has stored it, and counts as unfinished', async () => {
+  const [first, second] = (await shardsOf(2, short)) as [SuiteResult, SuiteResult];
+  const checkpoints: SuiteResult[] = [];
+  await suite([...patterns], { ...short, shard: { index: 1, of: 2 }, checkpoint: (soFar) => checkpoints.push(soFar) });
+  const [killed = first] = checkpoints;
+  const failedIn = ({ findings }: SuiteResult) =>
+    findings.filter(({ outcome }) => outcome === 'FAIL').map(({ pattern }) => pattern.id);
+  const merged = mergeShards([killed, second], { id: 'merged' });
+  expect(failedIn(killed)).toHaveLength(1);
+  expect(failedIn(merged)).toEqual(expect.arrayContaining(failedIn(killed)));
+  expect(merged).toMatchObject({ interrupted: false, missing: ['shard 1/2 did not finish'] });
+});

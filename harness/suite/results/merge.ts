@@ -40,9 +40,11 @@ export function mergeShards(results: readonly SuiteResult[], { id, unfinished }:
   const { shards } = latestAttempts(results);
   const first = shards[0] as ShardResult;
   const present = new Set(shards.map(({ shard }) => shard.index));
-  const missing = Array.from({ length: first.shard.of }, (_, index) => index + 1)
+  const absent = Array.from({ length: first.shard.of }, (_, index) => index + 1)
     .filter((index) => !present.has(index))
     .map((index) => unfinished?.get(index) ?? `shard ${shardText({ index, of: first.shard.of })} is missing`);
+  const stopped = shards.filter(({ interrupted }) => interrupted);
+  const missing = [...absent, ...stopped.map(({ shard }) => `shard ${shardText(shard)} did not finish`)];
   const gaps = [...missing, ...partlyUntested(shards)];
   const { shard: _, ...suite } = first;
   const coverage = mergeCoverage(shards);
@@ -55,7 +57,7 @@ export function mergeShards(results: readonly SuiteResult[], { id, unfinished }:
     ...(faultCoverage.length === 0 ? {} : { faultCoverage }),
     environment: mergeEnvironments(shards),
     milliseconds: Math.max(...shards.map(({ milliseconds }) => milliseconds)),
-    interrupted: shards.some(({ interrupted }) => interrupted),
+    interrupted: false,
     ...(gaps.length === 0 ? {} : { missing: gaps }),
   };
 }

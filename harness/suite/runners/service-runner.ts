@@ -21,7 +21,7 @@ import { seedText } from '../../core/util/random.ts';
 import { seedOf } from '../../run/run-config.ts';
 import type { SearchingRunner } from '../examine.ts';
 import { gapsOf, withInterval } from '../results/progress.ts';
-import { addVerified, compact, sumVerified, verifiedOf, withoutFiles } from '../results/runs.ts';
+import { addVerified, compact, noSearch, sumVerified, verifiedOf, withoutFiles } from '../results/runs.ts';
 import { shrinkBySteps } from '../shrink/by-steps.ts';
 import type { Pool } from '../workers/pool.ts';
 import { createTurns, type Turns } from '../workers/turns.ts';
@@ -222,6 +222,7 @@ async function verify(
     total = compact(addVerified(total, result, baseSeed));
     done = withInterval(done, [index, index + 1]);
     saveProgress(session, { verified: total, done });
+    if (failure !== undefined) session.options.checkpoint?.({ searched: noSearch, verified: total, interrupted: true });
   };
   const runGaps = async (): Promise<void> => {
     for (let gap = gaps[0]; gap !== undefined && isNeeded(gap.from); gap = gaps[0]) {

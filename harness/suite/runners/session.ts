@@ -14,6 +14,7 @@ import type { ExamineOptions } from '../examine.ts';
 import type { SuiteProgress } from '../options.ts';
 import type { TestProgress } from '../results/progress.ts';
 import { isSeedEnough } from '../results/runs.ts';
+import type { TestRuns } from '../results/test-result.ts';
 import type { Mutator } from '../search/corpus.ts';
 import type { Pool } from '../workers/pool.ts';
 import type { CrashResult, Planned, RecordTask, ShrinkTask, Task, TaskBase, TaskResult } from '../workers/task.ts';
@@ -48,6 +49,8 @@ export interface SimOptions extends ExamineOptions {
   save(update: Partial<TestProgress>): void;
   /** Reports a failure before its finding is complete. */
   announce(failure: string, at?: SuiteProgress['at']): void;
+  /** Has the suite's result stored with these runs, which have a failure, in case the process is killed before the test ends. */
+  checkpoint?(runs: TestRuns): void;
   /** Reports how far a search or its shrinking has come, which counts its own runs. */
   searching(doing: string): void;
 }

@@ -26,7 +26,12 @@ const job = {
 } as unknown as SimOptions;
 
 /** Searches until the drafts are used up. */
-async function searchOf(drafts: readonly Draft[], keepGoing = false, shard?: Shard) {
+async function searchOf(
+  drafts: readonly Draft[],
+  keepGoing = false,
+  shard?: Shard,
+  checkpoint?: SimOptions['checkpoint'],
+) {
   const stored = new Set<number>();
   const left = [...drafts];
   const runner: TrialRunner = {
@@ -70,7 +75,12 @@ async function searchOf(drafts: readonly Draft[], keepGoing = false, shard?: Sha
     keep: async (run) => run,
     discard: ({ seed }) => stored.delete(seed),
   };
-  const runs = await searchByTrials(runner, job, { kind: 'timed', time: seconds(3600), keepGoing }, shard);
+  const runs = await searchByTrials(
+    runner,
+    { ...job, ...defined({ checkpoint }) },
+    { kind: 'timed', time: seconds(3600), keepGoing },
+    shard,
+  );
   const search = runs.search as SearchedTrials;
   return { search, stored: [...stored], ...concludeSearch(job.test, search, runs.shown, runs) };
 }
@@ -97,6 +107,15 @@ test('with `keepGoing`, each distinct failure is counted, and stored once', asyn
     ['split-brain', 1, 11],
   ]);
   expect(stored).toEqual([11, 12, 13]);
+});
+
+test('each new failure is handed over while the search goes on', async () => {
+  const seen: unknown[] = [];
+  await searchOf(failing, true, undefined, ({ search }) => seen.push([search?.trials, search?.failures.length]));
+  expect(seen).toEqual([
+    [3, 2],
+    [4, 3],
+  ]);
 });
 
 test('shards take different seeds, and add up', async () => {

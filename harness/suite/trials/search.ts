@@ -114,8 +114,19 @@ export async function searchByTrials(
     if (run.valid === 'unknown' && kept.undecided.at(-1)?.seed === run.seed)
       job.announce(`had no verdict ${when}: ${whyInconclusive(run)}`);
     if (firsts.length === 0 || !isNew(run)) return;
+    job.checkpoint?.(runsSoFar());
     job.announce(`failed ${when}: ${anomaliesTitle([...new Set(firsts)])}`);
     if (stopsAtFailure) end.abort();
+  }
+  function runsSoFar(): TestRuns {
+    const { failures } = kept;
+    return {
+      search: { ...totals, ...needsOf(plan, test), milliseconds: elapsedMs(), failures },
+      verified: { ...verified, tried: totals.trials, failed: failures.map(({ run }) => withoutFiles(run)) },
+      searched: noSearch,
+      interrupted: true,
+      ...defined({ shown: failures[0]?.run }),
+    };
   }
   function noteUnrepeated(seed: number, difference: string): void {
     if (!hasDiffered) totals = addTrials(totals, { ...noTrials, caveats: [unrepeatedTrial(seed, difference)] });
