@@ -29,8 +29,8 @@ export interface KnownFailure {
   readonly until: string;
   /** The reason, which is shown in the report. */
   readonly because?: string;
-  /** Tolerate only this anomaly, such as `stale-read`. Default: any failure. */
+  /** Tolerate only this anomaly, such as `stale-read`. Default: any failure but a crash. */
   readonly anomaly?: string;
-  /** Tolerate only the finding with this ID, such as `race/buy.add`. It needs `because`. */
+  /** Tolerate only the finding with this ID, such as `race/buy.add` or `crash/5f3a91c2`. A crash is tolerated only so. It needs `because`. */
   readonly finding?: string;
 }

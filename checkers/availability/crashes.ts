@@ -7,7 +7,7 @@
  * Anomaly: `node-crashed`.
  */
 import { type ExitPolicy, unexemptDeaths } from '../../harness/core/exemptions/exits.ts';
-import { describeExit, signatureOf } from '../../harness/core/exemptions/fatal-exits.ts';
+import { describeExit, identityOfCrash, signatureOf } from '../../harness/core/exemptions/fatal-exits.ts';
 import { type Death, deathsOf } from '../../harness/core/measure/deaths.ts';
 import type { Checker, Verdict } from '../../harness/core/model/verdict.ts';
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
@@ -32,7 +32,7 @@ function verdictOn(deaths: readonly Death[]): Verdict {
       because: sentenceOf(group),
       operations: [],
       at: group.event.at,
-      signature: signatureOf(group.event),
+      ...identityOfCrash(signatureOf(group.event)),
     }));
     const crashed = deaths.filter(({ of }) => of === 'bug').length;
     const count = crashed === 1 ? '1 crash' : `${crashed} crashes`;
@@ -49,7 +49,7 @@ type Group = Death & { readonly times: number };
 function firstOfEach(deaths: readonly Death[]): readonly Group[] {
   const groups = new Map<string, { -readonly [Field in keyof Group]: Group[Field] }>();
   for (const death of deaths) {
-    const id = `${death.event.node} ${death.fault?.nemesis} ${death.event.name}`;
+    const id = `${death.event.node} ${death.fault?.nemesis} ${describeExit(death.event)}`;
     const group = groups.get(id);
     if (group) group.times++;
     else groups.set(id, { ...death, times: 1 });

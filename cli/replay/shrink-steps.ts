@@ -49,9 +49,12 @@ export async function shrinkSteps(context: Context, history: History, options: O
   const verdicts = [...crashVerdicts(history, scenario), ...checkers.map((checker) => checkStored(checker, history))];
   const [failure] = failuresIn(verdicts, changed.known);
   if (failure === undefined) throw noFailure();
-  const { anomaly } = failure;
+  const { anomaly, signature } = failure;
+  const identity = verdicts
+    .flatMap(({ anomalies }) => anomalies)
+    .find((one) => signature && one.signature === signature);
   // The user may ask for a known failure to be shrunk.
-  const known = changed.known?.filter((entry) => !isKnown({ name: anomaly }, [entry]));
+  const known = changed.known?.filter((entry) => !isKnown({ name: anomaly, ...identity }, [entry]));
   const overrides = { ...changed, ...defined({ known }) };
   const { provenances } = await prepareServices(context, {
     chosen: [{ target, pattern }],

@@ -1,6 +1,7 @@
 /** The known failures that the config file accepts until a given date. */
 
 import type { KnownFailure } from '../../harness/config.ts';
+import { isCrash } from '../../harness/core/exemptions/fatal-exits.ts';
 import type { Finding, KnownViolation } from '../../harness/core/model/finding.ts';
 import type { Anomaly } from '../../harness/core/model/verdict.ts';
 import { isKnown } from '../../harness/core/test/known.ts';
@@ -51,7 +52,11 @@ export function acceptance(known: readonly KnownFailure[], patterns: readonly st
   };
 }
 
-function remarkOn({ until, finding: named }: KnownFailure, finding: Finding, today: string): string | undefined {
+function remarkOn(
+  { until, anomaly, finding: named }: KnownFailure,
+  finding: Finding,
+  today: string,
+): string | undefined {
   const { id } = finding.pattern;
   if (finding.accepted !== undefined || finding.skipped !== undefined) return undefined;
   // A test that has left something out may not have come to the failure.
@@ -62,7 +67,12 @@ function remarkOn({ until, finding: named }: KnownFailure, finding: Finding, tod
       : `${id} passes again: remove it from \`knownFailures\`.`;
   }
   if (until < today) return `The failure of ${id} was accepted until ${until}, which has passed.`;
-  const reported = [...new Set(anomaliesOf(finding).flatMap((anomaly) => anomaly.id ?? []))];
+  const crashes = new Set(anomaliesOf(finding).flatMap((one) => (isCrash(one) ? (one.id ?? []) : [])));
+  if (named === undefined && crashes.size > 0 && [undefined, 'node-crashed', 'no-recovery'].includes(anomaly)) {
+    const example = `{ pattern: '${id}', finding: '${[...crashes][0]}', until: '${until}', because: '…' }`;
+    return `\`knownFailures\` accepts a crash only by its ID, as in \`${example}\`. The crashes of ${id} are: ${[...crashes].join(', ')}.`;
+  }
+  const reported = [...new Set(anomaliesOf(finding).flatMap((one) => one.id ?? []))];
   if (named === undefined || reported.length === 0 || reported.includes(named)) return undefined;
   return `\`knownFailures\` names \`${named}\`, but the findings of ${id} are: ${reported.join(', ')}.`;
 }
@@ -71,17 +81,20 @@ function remarkOn({ until, finding: named }: KnownFailure, finding: Finding, tod
 function covering(entries: readonly KnownFailure[], result: Finding): readonly KnownFailure[] {
   if (result.tests.some(({ outcome, failure }) => isFailure(outcome) && failure !== 'violation')) return [];
   const general = entries.find(({ anomaly, finding }) => anomaly === undefined && finding === undefined);
-  if (general !== undefined) return [general];
-  const found = anomaliesOf(result).map((anomaly) => entries.find((entry) => isKnown(anomaly, [entry])));
+  const anomalies = anomaliesOf(result);
+  if (general !== undefined && !anomalies.some(isCrash)) return [general];
+  const found = anomalies.map((anomaly) => entries.find((entry) => isKnown(anomaly, [entry])));
   return found.every((entry) => entry !== undefined) ? found : [];
 }
 
 const anomaliesOf = ({ tests }: Finding): readonly Pick<Anomaly, 'name' | 'id'>[] =>
   tests
     .filter(({ outcome }) => isFailure(outcome))
-    .flatMap(({ shown, sweep, otherAnomalies = [] }) => [
+    .flatMap(({ shown, sweep, otherAnomalies = [], crashes = [] }) => [
       ...(sweep?.runs ?? [shown]).flatMap((run) => run?.verdicts ?? []).flatMap(({ anomalies }) => anomalies),
-      ...otherAnomalies.map((name) => ({ name })),
+      ...crashes,
+      // A run with such an anomaly that is not one of these crashes would be the shown one.
+      ...otherAnomalies.filter((name) => !crashes.some((crash) => crash.name === name)).map((name) => ({ name })),
     ]);
 
 const invalidEntry = (what: string, hint: string): HarnessError =>

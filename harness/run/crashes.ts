@@ -1,6 +1,6 @@
 /** What the crashes of nodes mean for a run, whatever its checkers say. */
-import { unexemptDeaths } from '../core/exemptions/exits.ts';
-import { describeExit, isFatal, signatureOf } from '../core/exemptions/fatal-exits.ts';
+import { forcedStopsIn, unexemptDeaths } from '../core/exemptions/exits.ts';
+import { describeExit, identityOfCrash, isFatal, signatureOf } from '../core/exemptions/fatal-exits.ts';
 import { serviceOf } from '../core/faults/topology.ts';
 import { type Death, isRestarted } from '../core/measure/deaths.ts';
 import { truncate } from '../core/measure/format.ts';
@@ -8,7 +8,7 @@ import { recoveryAnomalies } from '../core/measure/no-recovery.ts';
 import { firstFaultAt } from '../core/measure/phases.ts';
 import type { Scenario } from '../core/model/target.ts';
 import type { History } from '../core/model/types.ts';
-import { type Anomaly, invalid, type Verdict } from '../core/model/verdict.ts';
+import { type Anomaly, invalid, measured, type Verdict, valid } from '../core/model/verdict.ts';
 import { groupsOf } from '../core/util/groups.ts';
 
 export interface CrashPolicy extends Partial<Pick<Scenario, 'acceptedCrashes' | 'steps' | 'checkers'>> {
@@ -18,19 +18,21 @@ export interface CrashPolicy extends Partial<Pick<Scenario, 'acceptedCrashes' | 
 
 const name = 'crashes';
 const maxListed = 3;
+const noDisturbance = 'No recent fault had disturbed anything that it talks to.';
 
 /** The crashes that are neither exempt nor a violation. They make the run inconclusive at best. */
 export const crashesOf = (history: History, policy: CrashPolicy = {}): string[] =>
   unexemptDeaths(history, policy)
     .filter((death) => !isViolation(death, history, policy))
     .slice(0, maxListed)
-    .map((death) => (isUnexplainedRestart(death, policy) ? withHint(describe(death), death) : describe(death)));
+    .map((death) =>
+      policy.triesPoints && isOrdinaryRestart(death) ? withHint(describe(death), death) : describe(death),
+    );
 
-const isUnexplainedRestart = ({ event, of }: Death, { acceptedCrashes }: CrashPolicy): boolean =>
-  acceptedCrashes !== undefined && of === 'bug' && isRestarted(event) && !isFatal(event);
+const isOrdinaryRestart = ({ event, of }: Death): boolean => of === 'bug' && isRestarted(event) && !isFatal(event);
 
 const withHint = (text: string, death: Death): string =>
-  `${text.replace(/\.$/, '')}. No recent fault explains that. ${howToAccept(death)}`;
+  `${text.replace(/\.$/, '')}. ${noDisturbance} ${howToAccept(death)}`;
 
 const howToAccept = ({ event }: Death): string =>
   `If that is normal, add \`accept: { crashes: ['${serviceOf(event.node)}'] }\``;
@@ -50,22 +52,29 @@ export function crashVerdicts(history: History, policy: CrashPolicy): readonly V
   return anomalies.slice(0, 1).map(({ because }) => invalid(name, anomalies, because));
 }
 
-/** After a fault, a test under load leaves an ordinary exit to the recovery phase. A search may restart the node before that. */
+export function withForcedStops(verdicts: readonly Verdict[], history: History): readonly Verdict[] {
+  const clauses = forcedStopsIn(history);
+  if (clauses.length === 0 || verdicts.every(({ abstained }) => abstained)) return verdicts;
+  return [...verdicts, measured(valid('stops', `${clauses.join('; ')}.`))];
+}
+
 function isViolation({ event, of }: Death, history: History, policy: CrashPolicy): boolean {
   if (policy.acceptedCrashes === undefined) return false;
   if (event.at < firstFaultAt(history)) return true;
-  return of === 'bug' && !policy.triesPoints && (isFatal(event) || policy.steps?.hasEpisodes === true);
+  return of === 'bug' && !policy.triesPoints;
 }
 
 function anomalyOf(death: Death, history: History): Anomaly {
   const { event } = death;
-  const title = event.at < firstFaultAt(history) ? 'Crash without any fault' : 'Crash';
+  const isAfterFault = event.at >= firstFaultAt(history);
+  const title = isAfterFault ? 'Crash' : 'Crash without any fault';
+  const whyNotExempt = isAfterFault && isOrdinaryRestart(death) ? `${noDisturbance} ` : '';
   return {
     name: 'node-crashed',
-    because: `${title}: ${describe(death).replace(/\.$/, '')}. ${howToAccept(death)}.`,
+    because: `${title}: ${describe(death).replace(/\.$/, '')}. ${whyNotExempt}${howToAccept(death)}.`,
     operations: [],
     at: event.at,
-    signature: signatureOf(event),
+    ...identityOfCrash(signatureOf(event)),
   };
 }
 

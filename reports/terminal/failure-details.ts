@@ -1,6 +1,7 @@
 /** What the terminal says about each failure after the list of results. */
 
 import type { ChalkInstance } from 'chalk';
+import { isCrash } from '../../harness/core/exemptions/fatal-exits.ts';
 import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
 import { proofLines } from '../contract.ts';
 import { openPointsOf, repeatLines, shrinkageOf, type ViolationEntry, violationsOf } from '../entries.ts';
@@ -116,6 +117,7 @@ function violationLines(entry: ViolationEntry, finding: Finding): string[] {
 }
 
 const remarksOn = (entry: ViolationEntry): string[] => [
+  ...(isCrash(entry.anomaly) && entry.anomaly.id !== undefined ? [`finding ${entry.anomaly.id}`] : []),
   ...(entry.reproduction === undefined ? outageLines(entry.run.history, entry.anomaly) : []),
   // The heading has the number of trials with each failure.
   ...repeatLines(entry).slice(entry.result.search === undefined ? 0 : 1),

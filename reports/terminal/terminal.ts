@@ -9,6 +9,8 @@
 import { Chalk, type ChalkInstance } from 'chalk';
 import { formatCount } from '../../harness/core/measure/format.ts';
 import { type Coverage, type Finding, type SuiteResult, shardText } from '../../harness/core/model/finding.ts';
+import { isKnown } from '../../harness/core/test/known.ts';
+import { groupsOf } from '../../harness/core/util/groups.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import { configurationLines } from '../configuration.ts';
 import { exemptionLines } from '../exemptions.ts';
@@ -200,6 +202,7 @@ function printPattern(
   const shrunk = isExplained ? undefined : findingShrunk(finding);
   if (shrunk !== undefined) print(`     Shrunk to ${shrunk.size}.`);
   if (finding.accepted !== undefined) print(`     ${acceptedText(finding.accepted)}`);
+  for (const line of acceptedCrashLines(finding)) print(`     ${line}`);
   const details = isOfContract ? scenarioList(finding, verbose) : measures(finding);
   for (const line of [...(verbose ? skippedChecks(finding) : []), ...details]) print(`     ${line}`);
 }
@@ -210,6 +213,11 @@ const unpromisedLines = ({ findings }: SuiteResult): string[] =>
     title,
     ...lines.map((line) => `    ${line}`),
   ]);
+
+function acceptedCrashLines({ tests }: Finding): string[] {
+  const accepted = tests.flatMap(({ crashes = [], known }) => crashes.filter((crash) => isKnown(crash, known)));
+  return groupsOf(accepted, ({ id }) => id).map(([{ id, because }]) => visible(`accepted ${id}: ${because}`));
+}
 
 const acceptedText = ({ until, because }: NonNullable<Finding['accepted']>): string =>
   `accepted until ${until}${because === undefined ? '' : `: ${because}`}`;

@@ -67,6 +67,16 @@ it('those power cuts tear no write', async () => {
   expect(valid).toBe('valid');
 });
 
+it.each([
+  [false, /\(0 kept, 0 torn/],
+  [true, /\([1-9]\d* kept|[1-9]\d* torn/],
+])('with `repairsTornWrites: %s`, a plain power cut of the search leaves %s', async (repairsTornWrites, kept) => {
+  const flaws = [{ on: 'start', does: 'never syncs', repeats: true }];
+  const cut = roundOf([2000, 'any', { do: 'fault', kind: 'power', choice: 0 }], [100, 'all', { do: 'return' }]);
+  const { history } = await play(storeWith(flaws, { survives: 'power-loss', repairsTornWrites }), cut);
+  expect(history.faults.find(({ nemesis }) => nemesis === 'power')?.struck[0]?.how).toMatch(kept);
+});
+
 it('one power cut in a short test shows that a store never syncs, whatever the seed', async () => {
   const scenario = { recoverWithin: '2s', rate: 30, workloadOptions: { readShare: 0.1 } };
   const neverSyncs = { on: 'start', does: 'never syncs', repeats: true };

@@ -13,6 +13,7 @@ let downUntil = 0;
 let syncsLate = false;
 let syncs = true;
 let listens = true;
+let stops = true;
 /** Set if each write must reach n2 quickly. After one that has not, the node is down for this many milliseconds. */
 let downAfterDelayMs;
 
@@ -37,6 +38,20 @@ const actions = {
   'exits cleanly': () => end(0),
   exits: () => end(1, 'Error: the peer is gone'),
   panics: ({ text = 'unreachable' }) => end(2, `panic: ${text}`, '', 'goroutine 1 [running]:', '\t/src/main.go:12'),
+  throws: ({ text = 'Error' }) => {
+    const Thrown = { [text]: class extends Error {} }[text];
+    throw new Thrown('the index and the log disagree');
+  },
+  'exits with 0 after an uncaught error': () => process.on('uncaughtException', () => process.exit()),
+  'logs an error and exits cleanly': () => end(0, 'TypeError: x is undefined'),
+  'never stops': () => {
+    stops = false;
+  },
+  'breaks an assertion': () => {
+    const assertion = { message: 'no gap', assert_type: 'always', must_hit: true, hit: true, condition: false };
+    const line = `${JSON.stringify({ antithesis_assert: assertion })}\n`;
+    fs.appendFileSync(`${process.env.ANTITHESIS_OUTPUT_DIR}/sdk.jsonl`, line, { flush: true });
+  },
   aborts: () => end(134),
   segfaults: () => end(139),
   'fails an assertion': () => end(1, 'AssertionError [ERR_ASSERTION]: false == true'),
@@ -126,7 +141,7 @@ async function answer(request) {
   return values.get(key) ?? null;
 }
 
-process.on('SIGTERM', () => reach('stop') ?? end(0));
+process.on('SIGTERM', () => reach('stop') ?? (stops && end(0)));
 const server = createServer((request, response) =>
   answer(request).then(
     (body) => response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(body)),

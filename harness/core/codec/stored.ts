@@ -59,6 +59,7 @@ type Unchanged =
   | 'known'
   | 'concerns'
   | 'otherCaveats'
+  | 'crashes'
   | 'exemptions';
 
 export interface FlawFinding extends Pick<model.TestResult, Unchanged | 'otherAnomalies' | 'operations' | 'faults'> {

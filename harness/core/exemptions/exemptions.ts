@@ -15,6 +15,7 @@ export const exemptions = [
   'injected-error',
   'removed-member',
   'damaged-node',
+  'killed-after-grace',
   // Outages, in `workloads/search/play` and `harness/run/recovery`
   'broken-links',
   'unpromised-delay',

@@ -3,7 +3,7 @@ import { serviceOf } from '../faults/topology.ts';
 import { type Death, deathsOf, isCleanExit } from '../measure/deaths.ts';
 import type { Steps } from '../model/steps.ts';
 import type { History, NodeEvent } from '../model/types.ts';
-import type { Exemption } from './exemptions.ts';
+import { type Exemption, exemptionNote } from './exemptions.ts';
 
 export interface ExitPolicy {
   /** See `Scenario.acceptedCrashes`. */
@@ -20,6 +20,14 @@ export const exemptionsOfExits = (history: History, policy: ExitPolicy): Exempti
   ...history.events.filter(isCleanExit).map((): Exemption => 'clean-exit'),
   ...deathsOf(history).flatMap((death) => exemptionOf(death, history, policy) ?? []),
 ];
+
+/** A clause for each node whose own shutdown never ended, so that what follows a graceful stop was not tested. */
+export function forcedStopsIn({ events }: History): string[] {
+  const nodes = events
+    .filter(({ name, data }) => name === exemptionNote && data === 'killed-after-grace')
+    .map(({ node }) => node);
+  return [...new Set(nodes)].sort().map((node) => `${node} did not stop within its grace period, and had to be killed`);
+}
 
 function exemptionOf({ event, exemption }: Death, history: History, policy: ExitPolicy): Exemption | undefined {
   if (exemption !== undefined) return exemption;

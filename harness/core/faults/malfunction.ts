@@ -1,6 +1,7 @@
 /**
  * A malfunction is an injection, a heal or a restart that failed through pitchpole, its fault agent or the engine. It may leave the
- * system in any state, so no violation after it counts. Neither does one after a program has asked for something that the simulator lacks.
+ * system in any state, so no violation after it counts. Neither does one after a program has asked for something that the simulator lacks,
+ * or after an uncaught error has left a client in an unknown state.
  */
 
 import { formatDuration } from '../measure/format.ts';
@@ -13,6 +14,23 @@ export const malfunctionNote = 'malfunction';
 
 /** Its data is what the simulator lacks, such as "the system call `inotify_init1`". */
 export const unsimulatedNote = 'not-simulated';
+
+/** Its data says which client has thrown what. */
+export const clientErrorNote = 'client-error';
+
+/** The notes after which no violation counts, with their causes. */
+const causes: Readonly<Record<string, string>> = {
+  [malfunctionNote]: 'a failure of pitchpole or Docker',
+  [unsimulatedNote]: 'a gap of the simulator',
+  [clientErrorNote]: 'an uncaught error of the client',
+};
+
+export function describeClientError({ events }: History): string | undefined {
+  const note = events.find(({ kind, name }) => kind === 'note' && name === clientErrorNote);
+  const advice =
+    'In the config file, give each connection or pool a listener for its `error` event, and await or catch each promise';
+  return note && `after ${formatDuration(note.at)}, ${note.data}. ${advice}`;
+}
 
 /** Ends a trial that could not go on. Its data is the reason. */
 export const stoppedNote = 'trial-stopped';
@@ -37,11 +55,9 @@ export function excludingMalfunction(
   check: (history: History) => readonly Verdict[],
 ): readonly Verdict[] {
   const verdicts = check(history);
-  const malfunction = history.events.find(
-    ({ kind, name }) => kind === 'note' && (name === malfunctionNote || name === unsimulatedNote),
-  );
+  const malfunction = history.events.find(({ kind, name = '' }) => kind === 'note' && Object.hasOwn(causes, name));
   if (malfunction === undefined || verdicts.every(({ valid }) => valid !== 'invalid')) return verdicts;
-  const cause = malfunction.name === malfunctionNote ? 'a failure of pitchpole or Docker' : 'a gap of the simulator';
+  const cause = causes[malfunction.name ?? ''];
   const before = historyBefore(malfunction, history);
   // This alone is not enough: to a checker, a history that ends early may seem to lack a delivery or a recovery.
   const earlier = check(before).flatMap(({ anomalies }) => anomalies.map(identityOf));

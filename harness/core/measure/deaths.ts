@@ -5,15 +5,16 @@
  * last output names the error that a fault has injected. If such a fault is active and the output names no cause, the cause is unclear.
  */
 
+import { disturbanceOf, isRecent, recentFaults } from '../exemptions/disturbances.ts';
 import type { Exemption } from '../exemptions/exemptions.ts';
-import { isFatal, isProgrammingError } from '../exemptions/fatal-exits.ts';
+import { detailsOf, fatalSignalOf, isFatal, isProgrammingError } from '../exemptions/fatal-exits.ts';
 import type { Capability } from '../faults/cluster.ts';
 import { hookFault, hookOutcomeNote } from '../model/steps.ts';
-import type { Fault, History, JsonObject, Nanos, NodeEvent, NodeId } from '../model/types.ts';
+import type { Fault, History, Nanos, NodeEvent, NodeId } from '../model/types.ts';
 import { injectedFaults } from './phases.ts';
 
 export interface Death {
-  /** The `crashed` event. */
+  /** One of `crashesIn`. */
   readonly event: NodeEvent;
   /** `fault`: an expected exit. `bug`: no fault explains it. `unclear`: it could be either. */
   readonly of: 'fault' | 'unclear' | 'bug';
@@ -71,29 +72,45 @@ const causeOf = (need: string): Cause | undefined =>
 /** How long after a heal a process may still exit because of an earlier error, including the time to notice the exit. */
 export const exitGracePeriod: Nanos = 1_000_000_000;
 
-/** How long after a heal a node may still be catching up, or waiting for its dependencies. */
-const recoveryTime: Nanos = 10_000_000_000;
-
-/** The exit code of a container that its restart policy then restarted. */
-const restartCodeOf = ({ data }: NodeEvent) => (data as JsonObject | undefined)?.restartedAfterCode;
+/** The note that a process has died of a signal while its node lives on. Data: `exitCode`, `process` and the last `output`. */
+export const processCrashNote = 'process-crashed';
 
 /** Whether the container's restart policy starts it again after this exit. */
-export const isRestarted = (exit: NodeEvent): boolean => restartCodeOf(exit) !== undefined;
+export const isRestarted = (exit: NodeEvent): boolean => detailsOf(exit).restartedAfterCode !== undefined;
 
 /** The node's last start, exit, pause or resumption before `time`. */
 export const lastChangeOf = ({ events }: Pick<History, 'events'>, id: NodeId, time = Number.POSITIVE_INFINITY) =>
   events.findLast(({ node, kind, at }) => node === id && kind !== 'note' && at < time);
 
-/** An exit with code 0 that is followed by a restart. */
-export const isCleanExit = (event: NodeEvent): boolean => event.kind === 'crashed' && restartCodeOf(event) === 0;
+/** An exit with code 0 that is followed by a restart, and that no uncaught error has caused. */
+export const isCleanExit = (event: NodeEvent): boolean =>
+  event.kind === 'crashed' && detailsOf(event).restartedAfterCode === 0 && !detailsOf(event).isUncaught;
 
 type Course = Pick<History, 'events' | 'faults'>;
 
 /** All crashes of the history, in order. A clean exit is not a crash. */
 export const deathsOf = (history: Course): readonly Death[] =>
-  history.events
-    .filter((event) => event.kind === 'crashed' && !isCleanExit(event))
+  crashesIn(history)
+    .filter((event) => !isCleanExit(event))
     .map((event) => deathOf(event, history));
+
+/** The `crashed` events, and one like them for each other process of a node that has crashed. */
+export function crashesIn({ events }: Pick<History, 'events'>): NodeEvent[] {
+  const exits = events.filter(({ kind }) => kind === 'crashed');
+  return events.flatMap((event): NodeEvent[] => {
+    if (event.kind === 'crashed') return [event];
+    if (event.kind !== 'note' || event.name !== processCrashNote) return [];
+    const { output, ...data } = Object(event.data);
+    const crash: NodeEvent = { ...event, kind: 'crashed', name: output, data };
+    return exits.some((exit) => passesOn(exit, crash)) ? [] : [crash];
+  });
+}
+
+/** A shell exits with the signal of its command, which is one crash. */
+const passesOn = (exit: NodeEvent, crash: NodeEvent): boolean =>
+  exit.node === crash.node &&
+  Math.abs(exit.at - crash.at) <= exitGracePeriod &&
+  fatalSignalOf(exit) === fatalSignalOf(crash);
 
 function deathOf(event: NodeEvent, history: Course): Death {
   if (isProgrammingError(event)) return { event, of: 'bug' };
@@ -103,7 +120,7 @@ function deathOf(event: NodeEvent, history: Course): Death {
   if (!isFatal(event)) {
     const removal = removalAt(event, history);
     if (removal !== undefined) return exempt('removed-member', removal);
-    const disturbance = isRestarted(event) ? disturbanceAt(event.at, history) : undefined;
+    const disturbance = isRestarted(event) ? disturbanceOf(event, history) : undefined;
     if (disturbance !== undefined) return exempt('restart-policy', disturbance);
   }
   return suspect === undefined ? { event, of: 'bug' } : { event, of: 'unclear', fault: suspect };
@@ -125,15 +142,6 @@ function injectedErrorAt(event: NodeEvent, history: Course): { readonly cause?: 
   return suspect === undefined ? {} : { suspect };
 }
 
-const isRecent = ({ from, until = Number.POSITIVE_INFINITY }: Fault, at: Nanos): boolean =>
-  from <= at && at <= until + recoveryTime;
-
-/** The latest fault that can have given a node an error at that time. A hook cannot, and a call that is held is only slow. */
-const disturbanceAt = (at: Nanos, history: Course): Fault | undefined =>
-  injectedFaults(history).findLast(
-    (fault) => fault.nemesis !== hookFault && fault.options.isHold !== true && isRecent(fault, at),
-  );
-
 /** A workload's hooks have a prefix. */
 const isHook = (action: unknown, name: string): boolean => action === name || action === `hooks.${name}`;
 
@@ -153,7 +161,7 @@ function removalAt({ at, node }: NodeEvent, history: Course): Fault | undefined 
     (event) => event.name === hookOutcomeNote && isHook(Object(event.data).action, 'join') && event.at >= join.from,
   );
   const isBack = Object(outcome?.data).type === 'ok';
-  const isCatchingUp = isRecent(join, at) || disturbanceAt(at, history) !== undefined;
+  const isCatchingUp = isRecent(join, at) || recentFaults(at, history).length > 0;
   return !isBack || isCatchingUp ? leave : undefined;
 }
 

@@ -1,5 +1,6 @@
 /** Turns the notes of the recovery check (`harness/run/recovery`) into anomalies. */
 
+import { identityOfCrash } from '../exemptions/fatal-exits.ts';
 import { onlyReads } from '../model/effects.ts';
 import {
   type History,
@@ -11,7 +12,6 @@ import {
   type Requests,
 } from '../model/types.ts';
 import type { Anomaly } from '../model/verdict.ts';
-import { defined } from '../util/defined.ts';
 import { formatCount, formatDuration, truncate } from './format.ts';
 import { isOk, succeeded } from './outcomes.ts';
 import { injectedFaults, lastHealAt } from './phases.ts';
@@ -37,7 +37,13 @@ function anomalyOf(failure: NoRecovery, history: History): Anomaly {
   const faults = hadFault ? `The last fault was healed at ${formatDuration(at)}` : 'There was no fault';
   if ('down' in failure) {
     const because = `${title}: ${nodes[0]} ${failure.down}. ${faults}.`;
-    return { name, because, operations: [], at, ...defined({ signature: failure.signature }) };
+    return {
+      name,
+      because,
+      operations: [],
+      at,
+      ...(failure.signature !== undefined && identityOfCrash(failure.signature)),
+    };
   }
   if ('work' in failure) {
     const because = `${title}: ${failure.work} did not resume ${place}. ${faults}, and the load was resumed for ${formatDuration(waited)} after the final reads.`;

@@ -277,6 +277,8 @@ export interface TestResult
   readonly failedSeeds: readonly number[];
   /** The anomalies that failed runs have, but `shown` does not. */
   readonly otherAnomalies?: readonly string[];
+  /** The first of each crash in its runs. Set only for a test with entries in `knownFailures`. */
+  readonly crashes?: readonly { readonly name: string; readonly id: string; readonly because: string }[];
   /** The entries of `knownFailures` for its pattern that have not expired. */
   readonly known?: readonly KnownViolation[];
   /** What its runs have left untested or undecided. Set only for a failed test with entries in `knownFailures`. */

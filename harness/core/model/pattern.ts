@@ -95,7 +95,7 @@ export interface Scenario {
    */
   readonly checkCoverage?: boolean;
   /**
-   * The services or nodes that may crash. If this is set, any other crash is a failure if it is fatal or precedes the first fault.
+   * The services or nodes that may crash. If this is set, any other crash is a failure, unless a fault explains it.
    * Otherwise a crash makes the run inconclusive. Default for `defineService`: its `accept.crashes`, or an empty list.
    */
   readonly acceptedCrashes?: readonly string[];

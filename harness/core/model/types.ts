@@ -245,7 +245,7 @@ export interface NodeEvent {
   readonly kind: 'started' | 'stopped' | 'killed' | 'power-cut' | 'paused' | 'resumed' | 'crashed' | 'note';
   /** For a note: its name, such as `leader` or `breaker`. For a crash: the error. */
   readonly name?: string;
-  /** For the crash of a program: its `exitCode`, or `restartedAfterCode` if its restart policy starts it again. */
+  /** For the crash of a program: its `exitCode`, or `restartedAfterCode` if its restart policy starts it again, and what else is known of it. */
   readonly data?: Json;
 }
 
@@ -392,6 +392,9 @@ export interface RecordedVariables {
   /** The names of all others. */
   readonly unrecorded?: readonly string[];
 }
+
+/** Ends the `cpuFeatures` of a host that cannot hide its own, such as `rdrand`, from simulated programs. */
+export const unmaskedCpu = '(not masked)';
 
 /** What a real system was started from, apart from the project's files. Absent in older histories and results. */
 export interface Provenance extends RecordedVariables {

@@ -22,15 +22,20 @@ export type AssertionLine =
   /** `problem` completes "a line that …". */
   | { readonly kind: 'malformed'; readonly problem: string };
 
-/** Each container has this folder, which needs no mount, has a limited size, and gets no disk faults. */
-export const assertionFolder = '/dev/shm';
+/** Each simulated machine has this folder, which gets no disk faults. */
+const assertionFolder = '/dev/shm';
+/** A container's `/dev/shm` is gone when it exits, which may be right after its first assertion. So it gets a volume here. */
+export const assertionVolume = '/dev/assertions';
 /** A program without an SDK expects this name. */
 export const assertionFileName = 'sdk.jsonl';
 export const assertionFile = `${assertionFolder}/${assertionFileName}`;
 
 /** The variables that lead a program's assertions to that file, unless its own environment has one of them. */
-export function assertionVariables(own: Readonly<Record<string, string>> = {}): Record<string, string> {
-  const variables = { ANTITHESIS_SDK_LOCAL_OUTPUT: assertionFile, ANTITHESIS_OUTPUT_DIR: assertionFolder };
+export function assertionVariables(
+  own: Readonly<Record<string, string>> = {},
+  folder = assertionFolder,
+): Record<string, string> {
+  const variables = { ANTITHESIS_SDK_LOCAL_OUTPUT: `${folder}/${assertionFileName}`, ANTITHESIS_OUTPUT_DIR: folder };
   return Object.keys(variables).some((name) => Object.hasOwn(own, name)) ? {} : variables;
 }
 
@@ -44,7 +49,7 @@ const maxLengths = { text: 300, details: 2000 };
 export function parseAssertion(line: string, mask: (text: string) => string): AssertionLine {
   let fields: Readonly<Record<string, unknown>>;
   try {
-    const { antithesis_assert: given } = JSON.parse(line);
+    const { antithesis_assert: given } = JSON.parse(withQuotedNumbers(line));
     if (given === undefined) return { kind: 'other' };
     fields = Object(given);
   } catch {
@@ -69,6 +74,12 @@ export function parseAssertion(line: string, mask: (text: string) => string): As
   };
   return { kind: 'assertion', assertion };
 }
+
+/** Python and C write numbers that JSON lacks, such as `NaN` and `-inf`, without quotes. */
+const withQuotedNumbers = (line: string): string =>
+  line.replace(/"[^"\\]*(?:\\.[^"\\]*)*"?|[-+]?(?:nan|inf(?:inity)?)/gi, (token) =>
+    token[0] === '"' ? token : `"${token}"`,
+  );
 
 function problemOf(fields: Readonly<Record<string, unknown>>): string | undefined {
   if (typeof fields.message !== 'string') return 'has no `message`';

@@ -2,7 +2,7 @@
  * Turns what the programs of a run say about themselves into notes of its history: their assertions, and the reports of their sanitizers.
  * Each is noted once, so a program that repeats itself costs no memory.
  */
-import { caveatNote } from '../faults/caveats.ts';
+import { caveatNote, doubtNote } from '../faults/caveats.ts';
 import { serviceOf } from '../faults/topology.ts';
 import { formatCount, truncate } from '../measure/format.ts';
 import type { Json, NodeId } from '../model/types.ts';
@@ -59,7 +59,11 @@ export class SelfCheckCollector {
     file.length += text.length;
     file.end = (file.end + text.slice(-8)).slice(-8);
     if (file.length > limits.text)
-      this.#warn(node, `wrote more than ${limits.text / 1e6} MB of assertions in one start, and the rest was not read`);
+      this.#warn(
+        node,
+        doubtNote,
+        `wrote more than ${limits.text / 1e6} MB of assertions in one start, and the rest was not read`,
+      );
   }
 
   /** Reads a last assertion that lacks only its line end. One that a crash or a truncation has cut short is dropped. */
@@ -89,7 +93,7 @@ export class SelfCheckCollector {
     if (line.trim() === '') return;
     const parsed = parseAssertion(line, this.#parts.mask);
     if (parsed.kind === 'malformed')
-      this.#warn(node, `wrote an assertion that ${parsed.problem}, which was not checked`);
+      this.#warn(node, doubtNote, `wrote an assertion that ${parsed.problem}, so it may have been broken`);
     if (parsed.kind !== 'assertion') return;
     const { assertion } = parsed;
     const states = this.#states.get(assertion.id) ?? new Set();
@@ -99,6 +103,7 @@ export class SelfCheckCollector {
     if (states.size === 0 && this.#states.size >= limit) {
       this.#warn(
         node,
+        caveatNote,
         `has more than ${formatCount(limits.assertions)} different assertions, and the others were not counted`,
       );
       return;
@@ -115,9 +120,9 @@ export class SelfCheckCollector {
     this.#parts.note(node, sanitizerNote, { anomaly, title: text(title), id: text(id), lines: lines.map(text) });
   }
 
-  #warn(node: NodeId, clause: string): void {
+  #warn(node: NodeId, note: string, clause: string): void {
     const caveat = `${serviceOf(node)} ${clause}`;
-    if (!this.#caveats.has(caveat)) this.#parts.note(node, caveatNote, caveat);
+    if (!this.#caveats.has(caveat)) this.#parts.note(node, note, caveat);
     this.#caveats.add(caveat);
   }
 }

@@ -1,4 +1,5 @@
 /** Finds the reports of Go's race detector, and of the sanitizers of Clang, GCC and Rust, in a program's output. */
+import { withoutColor } from '../util/lines.ts';
 
 export type SanitizerReport = {
   readonly anomaly: 'data-race' | 'sanitizer-report';
@@ -23,7 +24,8 @@ export class SanitizerScanner {
     this.#report = report;
   }
 
-  add(line: string): void {
+  add(printed: string): void {
+    const line = withoutColor(printed);
     if (this.#lines.length === 0 && !firstLine.test(line)) return;
     this.#lines.push(line);
     // UndefinedBehaviorSanitizer prints a single line.

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { fault, historyOf, note } from '#checkers/lib/history.fixture';
-import { caveatsIn } from '../faults/caveats.ts';
+import { caveatsIn, doubtsIn } from '../faults/caveats.ts';
 import type { Fault, History, NodeEvent } from '../model/types.ts';
 import { addCoverage, missedGoals } from '../search/coverage.ts';
 import { isKnown } from '../test/known.ts';
@@ -78,13 +78,18 @@ describe('an assertion', () => {
       collector.endFile('n1');
       for (const character of text) collector.wrote('n1', character);
     });
-    expect([anomaliesIn(history).length, caveatsIn(history)]).toEqual([1, []]);
+    expect([anomaliesIn(history).length, doubtsIn(history)]).toEqual([1, []]);
   });
 
-  it('counts without a line end, and two in one line make a pass partial', () => {
+  it('counts without a line end, and two in one line leave a doubt', () => {
     const text = line('Always', false).trim();
     expect(anomaliesIn(written(text))).toHaveLength(1);
-    expect(caveatsIn(written(text, text))).toEqual([expect.stringContaining('is no JSON object')]);
+    expect(doubtsIn(written(text, text))).toEqual([expect.stringContaining('is no JSON object')]);
+  });
+
+  it.each(['NaN', '-Infinity', '-nan', 'inf'])('counts with %s in its details', (number) => {
+    const text = line('Always', false, { details: { ratio: 7.5, unit: 'nan\\"o' } }).replace('7.5', number);
+    expect(anomaliesIn(written(text))[0]?.because).toContain(JSON.stringify({ ratio: number, unit: 'nan\\"o' }));
   });
 
   it('about the build of the SDK for Go does not count, nor do other events', () => {
@@ -109,8 +114,8 @@ describe('an assertion', () => {
     ['null\n', 'is no JSON object'],
     [line('Always', false, { condition: 'false' }), 'has neither true nor false as `condition`'],
     [line('Always', false, { assert_type: 'never' }), 'has an `assert_type` other than'],
-  ])('that is malformed makes a pass partial: %j', (text, problem) => {
-    expect(caveatsIn(written(text, text))).toEqual([expect.stringContaining(problem)]);
+  ])('that is malformed leaves a doubt: %j', (text, problem) => {
+    expect(doubtsIn(written(text, text))).toEqual([expect.stringContaining(problem)]);
   });
 
   it('without end leaves a bounded history, and a broken one still counts', () => {
@@ -118,7 +123,8 @@ describe('an assertion', () => {
     const history = written(...many, line('Always', false), 'x'.repeat(limits.text));
     expect(history.events.length).toBeLessThan(limits.assertions + 5);
     expect(anomaliesIn(history)).toHaveLength(1);
-    expect(caveatsIn(history)).toEqual([expect.stringContaining('10,000 different'), expect.stringContaining('16 MB')]);
+    expect(caveatsIn(history)).toEqual([expect.stringContaining('10,000 different')]);
+    expect(doubtsIn(history)).toEqual([expect.stringContaining('16 MB')]);
   });
 
   it('stays where the container sends it', () => {
@@ -181,4 +187,11 @@ describe('a report', () => {
     'panic: runtime error: index out of range',
     'Found 2 data race(s)',
   ])('is not seen in the line %s', (text) => expect(printed(text).events).toEqual([]));
+});
+
+it('a report counts in color too', () => {
+  const report =
+    '\u001b[1mlog.c:1:70:\u001b[1m\u001b[31m runtime error: \u001b[1m\u001b[0m\u001b[1msigned integer overflow';
+  const history = historyAfter((collector) => collector.logged('n1', report));
+  expect(anomaliesIn(history).map(({ id }) => id)).toEqual(['undefined behavior at log.c:1']);
 });

@@ -1,11 +1,26 @@
 /** Tells the violations that `knownFailures` accepts from the others, which the reports must show first. */
 
-import type { KnownViolation, RunResult } from '../model/finding.ts';
+import { isCrash } from '../exemptions/fatal-exits.ts';
+import type { KnownViolation, RunResult, TestResult } from '../model/finding.ts';
 import type { History } from '../model/types.ts';
 import type { Anomaly, Checker } from '../model/verdict.ts';
+import { defined } from '../util/defined.ts';
+import { groupsOf } from '../util/groups.ts';
 
-export const isKnown = ({ name, id }: Pick<Anomaly, 'name' | 'id'>, known: readonly KnownViolation[] = []): boolean =>
-  known.some(({ anomaly, finding }) => allows(anomaly, name) && allows(finding, id));
+/** A crash is accepted only by its ID, because its name is that of every other crash. */
+export function isKnown({ name, id }: Pick<Anomaly, 'name' | 'id'>, known: readonly KnownViolation[] = []): boolean {
+  if (isCrash({ name, ...defined({ id }) })) return id !== undefined && known.some(({ finding }) => finding === id);
+  return known.some(({ anomaly, finding }) => allows(anomaly, name) && allows(finding, id));
+}
+
+/** The first of each crash. */
+export function distinctCrashesIn(runs: readonly RunResult[]): NonNullable<TestResult['crashes']> {
+  const crashes = runs
+    .flatMap(({ verdicts }) => verdicts)
+    .flatMap(({ anomalies }) => anomalies.filter(isCrash))
+    .flatMap(({ name, id, because }) => (id === undefined ? [] : [{ name, id, because }]));
+  return groupsOf(crashes, ({ id }) => id).map(([first]) => first);
+}
 
 const allows = (wanted: string | undefined, actual: string | undefined): boolean =>
   wanted === undefined || wanted === actual;

@@ -33,5 +33,8 @@ export function createLineSplitter(onLine: (line: string) => void, maxLength = m
   };
 }
 
+/** Removes the escape sequences with which a program colors its output for a terminal. */
+export const withoutColor = (line: string): string => line.replace(/\p{Cc}(?:\[[\d;:]*[mK]|\(B)/gu, '');
+
 /** Most programs take such a text for a single line, so that a comment or the first value swallows the rest. */
 export const hasOnlyCrLineEnds = (text: string): boolean => text.trim().includes('\r') && !text.trim().includes('\n');

@@ -2,10 +2,12 @@
  * Keeps the recovery check out of the history. Checkers take the final reads for the last word, so a write after them would
  * look lost.
  */
-import { caveatNote } from '../../core/faults/caveats.ts';
-import { malfunctionNote } from '../../core/faults/malfunction.ts';
+import { caveatNote, doubtNote } from '../../core/faults/caveats.ts';
+import { clientErrorNote, malfunctionNote } from '../../core/faults/malfunction.ts';
 import { createRecorder, type Recorder } from '../../core/history/history.ts';
-import { invariantNote, type Nanos, noRecoveryNote, type Operation } from '../../core/model/types.ts';
+import { processCrashNote } from '../../core/measure/deaths.ts';
+import { invariantNote, type Nanos, type NodeEvent, noRecoveryNote, type Operation } from '../../core/model/types.ts';
+import { assertionNote, sanitizerNote } from '../../core/self-checks/collector.ts';
 
 export interface SealableRecorder {
   /** Use this recorder instead of the wrapped one. */
@@ -14,7 +16,11 @@ export interface SealableRecorder {
   seal(at: Nanos): readonly Operation[];
 }
 
-const failureNotes: readonly (string | undefined)[] = [invariantNote, noRecoveryNote];
+const failureNotes = [invariantNote, noRecoveryNote, processCrashNote, sanitizerNote];
+const limitingNotes = [malfunctionNote, clientErrorNote, caveatNote, doubtNote];
+
+const isFailure = ({ kind, name = '', data }: NodeEvent): boolean =>
+  kind === 'crashed' || failureNotes.includes(name) || (name === assertionNote && Object(data).state === 'broken');
 
 export function createSealableRecorder(inner: Recorder): SealableRecorder {
   /** `offset` tells the indices of later operations from those in the history. */
@@ -36,10 +42,9 @@ export function createSealableRecorder(inner: Recorder): SealableRecorder {
         if (sealed === undefined) inner.observe(observation);
       },
       event(event) {
-        const isFailure = event.kind === 'crashed' || failureNotes.includes(event.name);
-        if (sealed === undefined || event.at <= sealed.at || isFailure) inner.event(event);
+        if (sealed === undefined || event.at <= sealed.at || isFailure(event)) inner.event(event);
         // The result of the recovery check has the time of its start too.
-        else if (event.name === malfunctionNote || event.name === caveatNote) inner.event({ ...event, at: sealed.at });
+        else if (limitingNotes.includes(event.name ?? '')) inner.event({ ...event, at: sealed.at });
       },
       message(message) {
         if (sealed === undefined) inner.message(message);

@@ -5,8 +5,9 @@ import {
   notedExemptions,
 } from '../../core/exemptions/exemptions.ts';
 import { exemptionsOfExits } from '../../core/exemptions/exits.ts';
-import { withCaveats } from '../../core/faults/caveats.ts';
+import { doubtsIn, withCaveats } from '../../core/faults/caveats.ts';
 import {
+  describeClientError,
   describeMalfunction,
   describeUnsimulated,
   excludingMalfunction,
@@ -27,7 +28,7 @@ import { selfCheckVerdicts } from '../../core/self-checks/verdicts.ts';
 import { checkedPart } from '../../core/test/points.ts';
 import { defined } from '../../core/util/defined.ts';
 import { errorMessage, HarnessError } from '../../core/util/errors.ts';
-import { crashesOf, crashVerdicts } from '../crashes.ts';
+import { crashesOf, crashVerdicts, withForcedStops } from '../crashes.ts';
 import type { RunConfig } from '../run-config.ts';
 import { withBlockedConnections } from '../vacuity/blocked-connections.ts';
 import { whyTooLittle } from '../vacuity/too-little.ts';
@@ -60,6 +61,9 @@ export function check(
   const checked = checkHistory(decisive, checkers, config);
 
   const problems = [...inconclusiveReasons, ...crashesOf(decisive, crashPolicyOf(config)), ...cleanupErrors];
+  problems.push(...doubtsIn(history));
+  const clientError = describeClientError(decisive);
+  if (clientError !== undefined) problems.unshift(clientError);
   const malfunction = firstMalfunction(decisive);
   if (malfunction !== undefined) problems.unshift(describeMalfunction(malfunction));
   const unsimulated = describeUnsimulated(decisive);
@@ -125,7 +129,10 @@ function checkHistory(
   const all = scenario.checkCoverage === true ? withCoverage(placed, history) : placed;
   return {
     verdicts: withCaveats(
-      withSubstitutions(withUnknownHosts(withBlockedConnections(all, history), history), history),
+      withSubstitutions(
+        withUnknownHosts(withBlockedConnections(withForcedStops(all, history), history), history),
+        history,
+      ),
       history,
     ),
     anomalies: [...names].sort(),

@@ -30,7 +30,7 @@ export async function startWorld({ config, secrets, roles, plan, header, recorde
       codeWatch: config.codeWatch,
       stop: config.stop,
     }),
-    ...defined({ checksLosses: plan.checksLosses }),
+    ...defined({ checksLosses: plan.checksLosses, tearsNoWrite: scenario.steps?.tearsNoWrite }),
     // It injects no nemesis, but its stubs must record their requests as under steps.
     ...(config.test?.explore?.tracesStore && { tracesStore: true, laterNemeses: [] }),
   });

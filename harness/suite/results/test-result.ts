@@ -5,6 +5,7 @@ import type { ResolvedRun, RunResult, TestEvidence, TestResult } from '../../cor
 import type { WorldKind } from '../../core/model/types.ts';
 import { concernsOfSearch } from '../../core/search/trials.ts';
 import { concernsOfRuns } from '../../core/test/decide.ts';
+import { distinctCrashesIn } from '../../core/test/known.ts';
 import { inVariant, isPaired, type Test } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
 import { isPlanned, type Overrides } from '../../run/run-config.ts';
@@ -51,6 +52,8 @@ export function resultOf(runs: TestRuns, context: TestContext): TestResult {
   const canReplay = run !== undefined && (run.schedule === undefined || stored?.seed === run.seed);
   const anomalies = new Set(all.failed.flatMap((failed) => failed.anomalies));
   const others = [...anomalies].filter((name) => !shown?.anomalies.includes(name));
+  const failed = [...all.failed, ...(sweep?.runs ?? []), ...(search?.failures ?? []).map((failure) => failure.run)];
+  const crashes = known === undefined ? [] : distinctCrashesIn(failed);
   // The totals of a search have its caveats.
   const caveats = search === undefined ? (all.caveats ?? []) : [];
   const otherCaveats = caveats.filter((caveat) => !caveatsOf(shown?.verdicts).includes(caveat));
@@ -64,6 +67,7 @@ export function resultOf(runs: TestRuns, context: TestContext): TestResult {
     tried: all.tried,
     failedSeeds: all.failed.map(({ seed }) => seed),
     ...(others.length > 0 && { otherAnomalies: others }),
+    ...(crashes.length > 0 && { crashes }),
     ...(otherCaveats.length > 0 && { otherCaveats }),
     ...defined({ violations: all.violations, exemptions: all.exemptions, known }),
     ...(mayBeKnown && {

@@ -1,8 +1,9 @@
 /** Keeps the execution in which a service broke a rule. The repetition that records its details may take another course. */
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { addCaveats } from '../../core/faults/caveats.ts';
 import type { RunResult } from '../../core/model/finding.ts';
-import type { NodeId } from '../../core/model/types.ts';
+import { type NodeId, unmaskedCpu } from '../../core/model/types.ts';
 import { seedText } from '../../core/util/random.ts';
 import { listLogs, logsName, type RunStore } from '../../histories/store.ts';
 
@@ -42,8 +43,20 @@ export function asUnrepeatable<Run extends RunResult>(run: Run, difference: stri
   return { ...run, verdicts, unrepeatable: difference };
 }
 
+const ofProcessor =
+  'a run did not repeat, so a failure might not replay: this processor cannot hide `rdrand`, from which a program may take random numbers';
+
+/**
+ * A run without a violation that does not repeat, if the host can explain that. Its verdicts stand, because they are about what
+ * happened in it. On any other host it shows a fault of the simulator or the config.
+ */
+export function asUnrepeatedOnThisHost<Run extends RunResult>(run: Run, difference: string): Run | undefined {
+  if (!run.history?.header.linux?.cpuFeatures.endsWith(unmaskedCpu)) return undefined;
+  return { ...run, verdicts: addCaveats(run.verdicts, [ofProcessor]), unrepeatable: difference };
+}
+
 const whyUnrepeatable =
-  'That is no fault of the service: the cause is a gap of the simulator, or state in the config file or a driver that outlives a run.';
+  'That is no fault of the service: the cause is a gap of the simulator, `rdrand` on a processor that cannot hide it, or state in the config file or a driver that outlives a run.';
 
 /** The error for a run of a service that has passed, but does not repeat. It has no replay command. */
 export const describeUnrepeatable = (difference: string): string =>

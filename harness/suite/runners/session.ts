@@ -20,6 +20,7 @@ import type { Pool } from '../workers/pool.ts';
 import type { CrashResult, Planned, RecordTask, ShrinkTask, Task, TaskBase, TaskResult } from '../workers/task.ts';
 import {
   asUnrepeatable,
+  asUnrepeatedOnThisHost,
   describeUnrepeatable,
   differenceInVerdicts,
   type Execution,
@@ -167,6 +168,8 @@ export async function record(
   if (failedAgain !== undefined) return unrepeatable({ run: failedAgain }, differs);
   if (run.valid === 'invalid') return save(session, asUnrepeatable(run, differs), name, { lines });
   if (passed !== undefined) return save(session, { ...run, unrepeatable: differs }, name, { lines });
+  const unrepeated = asUnrepeatedOnThisHost(run, differs);
+  if (unrepeated !== undefined) return save(session, unrepeated, name, { lines });
   noteError(session, { seed, message: describeUnrepeatable(differs) });
   return undefined;
 }

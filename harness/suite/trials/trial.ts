@@ -1,7 +1,8 @@
 /** One run of a search, and what it adds to the totals. */
 
+import { forcedStopsIn } from '../../core/exemptions/exits.ts';
 import { caveatsIn } from '../../core/faults/caveats.ts';
-import { malfunctionNote, stoppedNote, unsimulatedNote } from '../../core/faults/malfunction.ts';
+import { clientErrorNote, malfunctionNote, stoppedNote, unsimulatedNote } from '../../core/faults/malfunction.ts';
 import { episodesOf } from '../../core/measure/episodes.ts';
 import { isOk } from '../../core/measure/outcomes.ts';
 import { injectedFaults } from '../../core/measure/phases.ts';
@@ -47,7 +48,7 @@ const doubtOf = (seed: number, why: string): Concern => ({
 
 function totalsOf(run: RunResult, history: History): TrialTotals {
   if (run.valid === 'unknown') return { ...lostTrial(run.seed, whyInconclusive(run)), simulated: history.endedAt };
-  const sought = { ...noTrials.coverage, goals: goalsIn(run.verdicts) };
+  const sought = { ...noTrials.coverage, goals: goalsIn(run.verdicts), remarks: forcedStopsIn(history) };
   const caveats = caveatsIn(history);
   const untested = untestedOf(run.verdicts).filter((gap) => !caveats.includes(gap));
   const unfinished = whyPartlyUndecided(run, history);
@@ -73,7 +74,7 @@ export const nemesesIn = (history: History): string[] =>
 
 /** A known violation must not hide that its trial was stopped, or that a later violation was not counted. */
 function whyPartlyUndecided({ verdicts }: RunResult, history: History): string | undefined {
-  const notes = [stoppedNote, malfunctionNote, unsimulatedNote];
+  const notes = [stoppedNote, malfunctionNote, unsimulatedNote, clientErrorNote];
   if (!history.events.some(({ kind, name = '' }) => kind === 'note' && notes.includes(name))) return undefined;
   return verdicts.find((one) => one.valid === 'unknown' && whyNoSituation([one]) === undefined)?.summary;
 }

@@ -33,7 +33,12 @@ import {
   verifiedOf,
   withFewAnomalies,
 } from '../results/runs.ts';
-import { asUnrepeatable, describeUnrepeatable, differenceInVerdicts } from '../runners/first-execution.ts';
+import {
+  asUnrepeatable,
+  asUnrepeatedOnThisHost,
+  describeUnrepeatable,
+  differenceInVerdicts,
+} from '../runners/first-execution.ts';
 import { pathsOf } from '../search/corpus.ts';
 import { tryFaultPlans } from '../search/fault-plans.ts';
 import { failedAt, runScript } from '../shrink/seeded-script.ts';
@@ -268,9 +273,9 @@ async function runChecked(
   const difference = await describeDifference(context, plan);
   if (!isSystem(context.named.target)) return crashOf(plan, difference);
   const failed = [run, again].find(({ valid }) => valid === 'invalid');
-  return failed
-    ? asUnrepeatable(failed, difference)
-    : { kind: 'crash', seed, message: describeUnrepeatable(difference) };
+  if (failed !== undefined) return asUnrepeatable(failed, difference);
+  const unrepeated = asUnrepeatedOnThisHost(again.valid === 'unknown' ? again : run, difference);
+  return unrepeated ?? { kind: 'crash', seed, message: describeUnrepeatable(difference) };
 }
 
 async function describeDifference(context: Context, plan: Planned): Promise<string> {

@@ -15,6 +15,8 @@ import { assembledNote, type Evidence, type NodeId } from '../../core/model/type
 import type { World, WorldOptions } from '../../core/model/world.ts';
 import { defined } from '../../core/util/defined.ts';
 import { HarnessError } from '../../core/util/errors.ts';
+import { noteClientErrors } from '../common/client-errors.ts';
+import { catchErrors } from '../common/uncaught.ts';
 import type { AgentLink } from './agent-link.ts';
 import { createBoundary } from './boundary.ts';
 import { createCallRecording } from './calls.ts';
@@ -44,7 +46,7 @@ import { createLogCollector, type LogCollector } from './nodes/log-collector.ts'
 import { createSelfChecks } from './nodes/self-checks.ts';
 import { type Started, startUp } from './nodes/start-up.ts';
 import { createPhases, type Phases } from './phases.ts';
-import { createRunClock, measureEngineOffset } from './run-clock.ts';
+import { createRunClock, measureEngineOffset, type RunClock } from './run-clock.ts';
 import { createTracedStore } from './store/traced-store.ts';
 import { createOutside } from './stubs/outside.ts';
 
@@ -101,25 +103,21 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     target.system?.recordCalls === true && !options.tracesStore
       ? createCallRecording({ run, recorder, clock, progress, mask: logs.mask })
       : undefined;
-  const parts = {
-    run,
-    now: clock.now,
-    mask: logs.mask,
-    containers: prepared.settings,
-    recordsCalls: calls !== undefined,
-  };
+  const recordsCalls = calls !== undefined;
+  const parts = { run, now: clock.now, mask: logs.mask, containers: prepared.settings, recordsCalls };
   const outside = target.system?.stubs && createOutside({ ...options, ...parts });
   const boundary = createBoundary({ ...options, ...parts });
   const clientPorts = createClientPorts(run, needsRelays(options));
   const shared = { run, engine, labels, outside, boundary, http, clientPorts, disks, ...ofProgram };
   let agent: AgentLink | undefined;
   let containers: readonly ContainerNode[] = [];
+  const stopCatching = catchClientErrors(options, clock, logs.mask);
   const close = async (): Promise<void> => {
     if (clock.isOver()) return;
     clock.end();
     http.destroy();
     program?.close();
-    await tearDown({ ...options, ...shared, logs }, agent, containers);
+    await tearDown({ ...options, ...shared, logs }, agent, containers).finally(stopCatching);
   };
 
   try {
@@ -210,6 +208,14 @@ export async function createDockerWorld(options: WorldOptions & DockerOptions): 
     await close().catch(() => {});
     throw program?.failure() ?? outside?.failure() ?? outside?.distrust() ?? startupError(target.name, error);
   }
+}
+
+/** Nothing tells to which of a thread's runs an uncaught error belongs, so it counts for all. Returns how to stop that. */
+function catchClientErrors(options: WorldOptions, clock: RunClock, mask: (text: string) => string): () => void {
+  if (!isSystem(options.target)) return () => {};
+  const note = noteClientErrors(options, clock.now, mask);
+  // The removal of the containers breaks connections too.
+  return catchErrors({ claim: () => false, fail: (error) => clock.isOver() || note(error) });
 }
 
 interface TearDown extends Pick<DockerOptions, 'keep' | 'progress' | 'onTimed'> {

@@ -15,10 +15,12 @@ import { finalExitsOf } from './restarts.ts';
 
 const name = 'restart';
 
+export const repairsTornWrites = (promises: object): boolean =>
+  'repairsTornWrites' in promises && promises.repairsTornWrites === true;
+
 /** The nodes with a damaged file or a torn write that no promise covers. */
 export function unrepairedNodes(history: History, promises: object): readonly NodeId[] {
-  const repairs = 'repairsTornWrites' in promises && promises.repairsTornWrites === true;
-  const torn = repairs ? [] : injected(history, 'torn-write').flatMap(({ nodes }) => nodes);
+  const torn = repairsTornWrites(promises) ? [] : injected(history, 'torn-write').flatMap(({ nodes }) => nodes);
   return [...new Set([...damagedNodes(withoutToleratedDamage(history, promises)), ...torn])];
 }
 

@@ -1,7 +1,6 @@
 /** A service that exits at a point, and that nothing starts again, is a finding if it does so twice. */
 
-import { stripVTControlCharacters } from 'node:util';
-import { isFatal } from '#harness/core/exemptions/fatal-exits';
+import { describeExit, detailsOf, isFatal, signatureOf } from '#harness/core/exemptions/fatal-exits';
 import { serviceOf } from '#harness/core/faults/topology';
 import { isRestarted } from '#harness/core/measure/deaths';
 import { truncate } from '#harness/core/measure/format';
@@ -32,13 +31,14 @@ export function anomalyOfExit(point: FlowPoint, tried: Execution, exit: NodeEven
   const service = serviceOf(exit.node);
   const names = requestNames(point.schedule.requests);
   const when = isRace(point) ? `with ${point.window}` : `in \`${names[0]}\`, after ${point.window}`;
-  const output = truncate(stripVTControlCharacters(exit.name ?? 'no reason given'), maxOutputLength).replace(/\.$/, '');
+  const output = truncate(describeExit(exit), maxOutputLength).replace(/\.$/, '');
+  const isDown = !isRestarted(exit) && detailsOf(exit).process === undefined;
   return {
     name: 'node-crashed',
-    // A service that cannot handle a lost connection exits in every step, for one cause.
-    id: `node-crashed/${isRace(point) ? point.place : service}`,
+    // A service that cannot handle a lost connection exits in every step, for one cause. Each fatal crash is another one.
+    id: `node-crashed/${isRace(point) ? point.place : service}${isFatal(exit) ? `/${signatureOf(exit)}` : ''}`,
     point: point.id,
-    because: `Crash: ${service} ${isRestarted(exit) ? `crashed ${when}` : `exited ${when}, and has no restart policy`} (from its log: ${output}).`,
+    because: `Crash: ${service} ${isDown ? `exited ${when}, and has no restart policy` : `crashed ${when}`} (from its log: ${output}).`,
     operations: tried.operations.map(({ index }) => index),
     ...defined({ fault: tried.injected?.fault, at: exit.at }),
     comparison: {

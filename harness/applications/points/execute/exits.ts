@@ -1,5 +1,6 @@
 /** Notices when a service exits during a test of points, and starts it again. */
 
+import { crashesIn } from '#harness/core/measure/deaths';
 import { seconds } from '#harness/core/model/define';
 import type { Nanos, NodeEvent } from '#harness/core/model/types';
 import { reviveApplication } from '../../changes/restart.ts';
@@ -20,8 +21,7 @@ export class Exits {
   }
 
   /** The exits that no kill caused. */
-  all = (): readonly NodeEvent[] =>
-    this.#executor.controls.recorder.soFar().events.filter(({ kind }) => kind === 'crashed');
+  all = (): readonly NodeEvent[] => crashesIn(this.#executor.controls.recorder.soFar());
 
   /** Keeps an exit within the try whose broken connection has caused it. Until one does, only the first of each kind is watched. */
   async awaitAfter(broken: OwnCall, since: Nanos): Promise<void> {

@@ -13,10 +13,10 @@ export function createProgramRequests(
   call: EngineCall,
   emit: (event: AgentEvent) => void,
 ): (request: ProgramRequest) => Promise<object> {
-  const assertionFiles = new AssertionFiles(emit);
+  const assertionFiles = new AssertionFiles(call, emit);
   return async (request) => {
-    const pid = 'container' in request ? await mainProcess(call, request.container) : undefined;
-    if (request.do === 'follow-assertions') assertionFiles.follow(request.node, pid);
+    const pid = request.do === 'confine' ? await mainProcess(call, request.container) : undefined;
+    if (request.do === 'follow-assertions') await assertionFiles.follow(request);
     if (request.do === 'read-assertions') assertionFiles.readAll();
     if (request.do === 'confine' && pid !== undefined) await confine(pid, request.addresses);
     if (request.do === 'boundary') await closeBoundary(request, emit);

@@ -254,8 +254,13 @@ export type AgentRequest =
   | { readonly do: 'spare-files'; readonly node: NodeId; readonly ignored: readonly string[] }
   /** Returns `used`: those of the watched files that have been read. */
   | { readonly do: 'used-files' }
-  /** Sends the event `assertions` for what this start of the container writes. */
-  | { readonly do: 'follow-assertions'; readonly node: NodeId; readonly container: string }
+  /** Sends the event `assertions` for what the container writes. Each start begins with an empty file. */
+  | {
+      readonly do: 'follow-assertions';
+      readonly node: NodeId;
+      readonly container: string;
+      readonly isBeforeStart: boolean;
+    }
   /** Sends those events for all that has been written so far. */
   | { readonly do: 'read-assertions' }
   /** Lets the container send only to these addresses. */

@@ -6,7 +6,7 @@ import { changedContainer } from '#harness/core/model/stack/changed-container';
 import type { ContainerChanges, SystemContainer } from '#harness/core/model/stack/container';
 import type { Evidence, NodeEvent, NodeId } from '#harness/core/model/types';
 import { errorMessage } from '#harness/core/util/errors';
-import { crashWhileStopping } from '../../common/exit-event.ts';
+import { crashWhileStopping, defaultStopTimeout, forcedStop } from '../../common/exit-event.ts';
 import { syncingAfterHeal } from '../../common/start-up/first-start.ts';
 import { reasonOf } from '../engine/engine.ts';
 import type { ContainerNode } from '../nodes/container-node.ts';
@@ -15,6 +15,9 @@ import { createLifecycle } from '../nodes/lifecycle.ts';
 import { hasData } from './data-faults.ts';
 import { type ClusterParts, type Injector, join } from './injector.ts';
 import type { Limits } from './limit-faults.ts';
+
+/** That of SIGKILL. */
+const killedCode = 137;
 
 type ProcessFaults = Pick<FaultTable, 'upgrade' | 'kill' | 'stop' | 'wipe' | 'power' | 'disk-rot' | 'pause'>;
 
@@ -42,9 +45,9 @@ export function processFaults(
   const { nodeOf, activeFault } = injector;
 
   const stop = (node: ContainerNode): Promise<Evidence> =>
-    stopGracefully(node, (code) => {
-      const crash = crashWhileStopping(code, node.lastOutput());
-      if (crash !== undefined) parts.recorder.event({ at: parts.now(), node: node.id, ...crash });
+    stopGracefully(node, (code, wasKilled) => {
+      const event = wasKilled ? forcedStop : crashWhileStopping(code, node.lastOutput());
+      if (event !== undefined) parts.recorder.event({ at: parts.now(), node: node.id, ...event });
     });
 
   const takeDownEach = async (
@@ -191,7 +194,10 @@ async function pauseNodes(
   });
 }
 
-async function stopGracefully(node: ContainerNode, onExit: (code: number) => void): Promise<Evidence> {
+async function stopGracefully(
+  node: ContainerNode,
+  onExit: (code: number, wasKilled: boolean) => void,
+): Promise<Evidence> {
   const { id, container } = node;
   const before = await container.inspect();
   if (!before.State.Running) return { took: true, how: `${id} was not running` };
@@ -201,8 +207,9 @@ async function stopGracefully(node: ContainerNode, onExit: (code: number) => voi
     // A hook may have ended the process.
     if ((await container.inspect()).State.Running) throw error;
   });
+  const isOverdue = performance.now() - began >= (node.setting.stopTimeout ?? defaultStopTimeout) / 1e6;
   const { Running, ExitCode } = (await container.inspect()).State;
-  if (!Running) onExit(ExitCode);
+  if (!Running) onExit(ExitCode, isOverdue && ExitCode === killedCode);
   const outcome = Running
     ? 'is still running'
     : `exited after ${Math.round(performance.now() - began)} ms with code ${ExitCode}`;

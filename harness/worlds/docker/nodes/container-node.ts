@@ -64,6 +64,7 @@ export interface Exit {
   readonly at: bigint;
   readonly code: number;
   readonly lastOutput: string;
+  readonly isUncaught: boolean;
   readonly restarts: boolean;
 }
 
@@ -74,7 +75,10 @@ export interface NodeListener {
   /** Learns the secrets of each container before it starts. */
   readonly secrets: Secrets;
   /** If this is set, each container is told where to write its assertions. `container` is its ID. */
-  started?(node: NodeId, container: string): void;
+  readonly assertions?: {
+    starting(node: NodeId, container: string): Promise<void>;
+    started(node: NodeId, container: string): void;
+  };
   /** Receives each line of stdout. */
   line(node: NodeId, text: string): void;
   /** Receives each line of stdout and stderr, with secrets removed. */
@@ -123,13 +127,14 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
   const onUnexpectedExit = async (drained: Promise<unknown>, uptimeMs: number): Promise<number> => {
     const at = process.hrtime.bigint();
     await drained;
+    const isUncaught = output.endsWithError();
     const { ExitCode: code, OOMKilled } = await exitStateOf(container);
     const delayMs = parts.isOver() ? undefined : restartDelay(code, uptimeMs);
     // A container that runs out of memory is killed without a chance to log.
     const lastOutput = OOMKilled ? 'killed by the kernel: out of memory' : output.summary();
     const report = (restarts: boolean, text: string): void => {
       if (!restarts) state = 'down';
-      listener.exited(id, setting, { at, code, lastOutput: text, restarts });
+      listener.exited(id, setting, { at, code, lastOutput: text, isUncaught, restarts });
     };
     report(delayMs !== undefined, lastOutput);
     // If a fault has taken the node down since the exit, its heal does the restart.
@@ -144,6 +149,7 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
   async function start(): Promise<void> {
     await exitCode;
     clearTimeout(restartTimer);
+    await listener.assertions?.starting(id, container.id);
     const startedAt = performance.now();
     const current = await output.attach(container);
     attachment = current;
@@ -164,7 +170,7 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
       state = 'down';
       throw error;
     });
-    listener.started?.(id, container.id);
+    listener.assertions?.started(id, container.id);
     // The restart policy may already have begun the next start.
     if (attachment === current && state === 'starting') state = 'running';
     const published = await publishedPorts(container, [...setting.ports, ...(setting.extraPorts ?? [])]);

@@ -3,7 +3,7 @@
 import type Docker from 'dockerode';
 import type { SystemContainer } from '#harness/core/model/stack/container';
 import type { NodeId } from '#harness/core/model/types';
-import { assertionVariables } from '#harness/core/self-checks/assertions';
+import { assertionVariables, assertionVolume } from '#harness/core/self-checks/assertions';
 import { learnContainer } from '../../common/container-secrets.ts';
 import type { ClientPorts } from '../clients/client-ports.ts';
 import { type EngineResources, limitsOf } from '../engine/resources.ts';
@@ -66,11 +66,12 @@ export async function createNode(id: NodeId, setting: SystemContainer, options: 
     const files = filesOf(current);
     const warn = (text: string) => progress?.(`${id}: ${text}`);
     const { environment } = current;
-    const added = options.listener.started && assertionVariables(environment);
+    const added = options.listener.assertions && assertionVariables(environment, assertionVolume);
     const usual = containerOptions({ ...current, environment: { ...added, ...environment } }, image, {
       ...placement,
       binds: bindsAfter(placement.binds, setting, current),
     });
+    if (added !== undefined) usual.Volumes = { [assertionVolume]: {} };
     const made = await createTrusting(
       engine,
       options.tracesStore ? await withLauncher(engine, usual) : usual,

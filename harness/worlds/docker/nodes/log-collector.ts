@@ -2,6 +2,8 @@
 
 import type { Agent } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
+import { clientProgramId } from '#harness/core/client-program/model';
+import { stubsName } from '#harness/core/exemptions/fatal-exits';
 import { type ActivitySource, type NodeActivity, subscribe } from '#harness/core/faults/activity';
 import type { Connection } from '#harness/core/model/target';
 import { isSystem } from '#harness/core/model/target-kinds';
@@ -76,7 +78,7 @@ export function createLogCollector(
       noteCounts.set(node, (noteCounts.get(node) ?? 0) + 1);
       recorder.event({ at: clock.fromEngine(BigInt(at)), node, kind: 'note', name, data });
     },
-    exited(node, setting, { at, code, lastOutput, restarts }) {
+    exited(node, setting, { at, code, lastOutput, isUncaught, restarts }) {
       if (code === lostContainerCode)
         malfunctions.note(`the engine no longer has the container of ${node}`, clock.sinceBegin(at));
       if (node in helpers) {
@@ -85,7 +87,10 @@ export function createLogCollector(
         clock.act();
         return;
       }
-      const event = exitEventOf({ code, lastOutput, restarts, isStartingUp: clock.now() === 0 });
+      // The connections of a container are not watched, so it may talk to any other.
+      const others = all.filter((id) => id !== node && id !== clientProgramId);
+      const talksTo = target.system?.stubs === undefined ? others : [...others, stubsName];
+      const event = exitEventOf({ code, lastOutput, restarts, talksTo, isUncaught, isStartingUp: clock.now() === 0 });
       if (!clock.isOver()) recorder.event({ at: clock.sinceBegin(at), node, ...event });
     },
   };

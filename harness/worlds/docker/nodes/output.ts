@@ -21,6 +21,8 @@ export interface Output {
   attach(container: Docker.Container): Promise<Attachment>;
   /** The line that best explains an exit. */
   summary(): string;
+  /** See `RecentOutput.endsWithError`. Call it as soon as the output has ended. */
+  endsWithError(): boolean;
   /** Leaves the lines so far out of the summary. */
   forget(): void;
   /** Resolves when this line has come on both stdout and stderr, and so all before it. The line itself is not logged. */
@@ -45,6 +47,7 @@ export function createOutput(
   let mark: { readonly line: string; missing: number; resolve(): void } | undefined;
   return {
     summary: () => last.summary(),
+    endsWithError: () => last.endsWithError(performance.now()),
     forget() {
       last = new RecentOutput();
     },

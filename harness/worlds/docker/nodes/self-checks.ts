@@ -33,9 +33,12 @@ export function createSelfChecks(
   return {
     extend: (listener) => ({
       ...listener,
-      started(node, container) {
-        collector.endOutput(node);
-        link?.tell({ do: 'follow-assertions', node, container });
+      assertions: {
+        async starting(node, container) {
+          collector.endOutput(node);
+          await link?.ask({ do: 'follow-assertions', node, container, isBeforeStart: true });
+        },
+        started: (node, container) => link?.tell({ do: 'follow-assertions', node, container, isBeforeStart: false }),
       },
       output(node, text) {
         if (node !== clientProgramId) collector.logged(node, text);

@@ -5,10 +5,11 @@
 import { constants } from 'node:os';
 import { StringDecoder } from 'node:string_decoder';
 import { milliseconds, seconds } from '#harness/core/model/define';
-import { assert } from '#harness/core/util/errors';
+import { assert, HarnessError } from '#harness/core/util/errors';
 import { epochMs } from '../clock.ts';
 import { StoppedCall } from '../node/fs/stopped-call.ts';
 import type { Cancel, Machine, RunningProgram } from '../programs/machine.ts';
+import { signalNumber } from '../programs/signals.ts';
 import { asErrno, hex } from './abi.ts';
 import { Call, type Reply } from './calls/call.ts';
 import { startCommand } from './calls/exec.ts';
@@ -121,8 +122,9 @@ export class Container implements RunningProgram {
   }
 
   signal(name: string): void {
-    const number = Number(name) || constants.signals[name.toUpperCase().replace(/^(SIG)?/, 'SIG') as NodeJS.Signals];
-    this.system.post('signal', [mainProcess, number]);
+    const number = signalNumber(name);
+    if (number !== undefined) this.system.post('signal', [mainProcess, number]);
+    else this.machine.refuse(unknownSignal(this.machine.id, name));
   }
 
   input(text: string): void {
@@ -170,6 +172,7 @@ export class Container implements RunningProgram {
     const workingFolder = tree.workingFolder();
     this.processes.set(id, {
       id,
+      isOfHealthCheck: id === checkProcess,
       args,
       environment: [],
       auxiliary: new Uint8Array(),
@@ -328,7 +331,7 @@ export class Container implements RunningProgram {
         this.sockets.take(notice);
         break;
       case 'exited':
-        this.exited(values[0], values[1]);
+        this.exited(values[0], values[1], values[2] === 1);
         break;
       case 'missing':
         gaps.missingCall(callNames.get(values[0]) ?? '', `${bytes} ${values[1] < 256 ? values[1] : hex(values[1])}`);
@@ -349,8 +352,10 @@ export class Container implements RunningProgram {
   }
 
   /** @param status as `wait` reports it */
-  private exited(id: number, status: number): void {
+  private exited(id: number, status: number, wasToldToAbort: boolean): void {
     const { machine, mappings, link, gaps, breakpoints } = this.system;
+    const { name, isOfHealthCheck } = this.processOf(id);
+    const signal = status & 0x7f;
     this.processes.delete(id);
     breakpoints?.exited(id);
     mappings.removeAll(id);
@@ -361,8 +366,9 @@ export class Container implements RunningProgram {
       if (!this.isHealthy) this.scheduleHealthCheck();
     } else if (id === mainProcess && this.captured === undefined) {
       if (status !== 0) gaps.failed();
-      const signal = status & 0x7f;
       machine.exit(signal === 0 ? status >> 8 : 128 + signal);
+    } else if (!isOfHealthCheck && this.captured === undefined && isCrash(signal, wasToldToAbort)) {
+      machine.processCrashed(name, signal);
     }
   }
 
@@ -372,3 +378,16 @@ export class Container implements RunningProgram {
     return process;
   }
 }
+
+/** A supervisor may abort a worker that is slow, as Gunicorn does. */
+function isCrash(signal: number, wasToldToAbort: boolean): boolean {
+  const { SIGSEGV, SIGILL, SIGFPE, SIGABRT } = constants.signals;
+  return [SIGSEGV, SIGILL, SIGFPE].includes(signal) || (signal === SIGABRT && !wasToldToAbort);
+}
+
+const unknownSignal = (node: string, name: string): HarnessError =>
+  new HarnessError({
+    code: 'bad-usage',
+    message: `The stop signal of ${node} is \`${name}\`, which Linux does not have.`,
+    hint: 'Use a name such as `SIGTERM` or `SIGRTMIN+3`.',
+  });

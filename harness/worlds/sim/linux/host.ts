@@ -1,4 +1,5 @@
 /** Finds out whether this machine can run Linux programs in the simulator, by starting a kernel. */
+import { unmaskedCpu } from '#harness/core/model/types';
 import { SimulationRefusal } from '#harness/core/util/errors';
 import { explainHalt, Halt, useContainers } from './halts.ts';
 import { type KernelTools, loadTools } from './link/addon.ts';
@@ -27,7 +28,7 @@ function probe(tools: KernelTools): LinuxHost {
     return {
       ...tools,
       masksCpu: isMasked === 1,
-      cpuFeatures: `${features.join('-')} (${isMasked ? 'masked' : 'not masked'})`,
+      cpuFeatures: `${features.join('-')} ${isMasked ? '(masked)' : unmaskedCpu}`,
     };
   } catch (error) {
     if (!(error instanceof Halt)) throw error;

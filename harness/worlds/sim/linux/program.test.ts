@@ -125,12 +125,54 @@ describe.skipIf(lacksLinux('simulated Linux programs'))('a Linux program', { tim
     expect(bed.printed().map((line) => line.replace(/.*[:=] /, ''))).toEqual([...results, ...results]);
   });
 
-  test('ends at a signal', async () => {
+  test.each([
+    ['SIGTERM', 15],
+    ['SIGRTMIN+3', 37],
+    ['rtmax-1', 63],
+  ])('ends at %s', async (name, number) => {
     const bed = await startCase(['store']);
     await bed.run(100);
-    bed.signal('n1', 'SIGTERM');
+    bed.signal('n1', name);
     await bed.run(100);
-    expect(bed.exits).toMatchObject([{ status: 143 }]);
+    expect(bed.exits).toMatchObject([{ status: 128 + number }]);
+  });
+
+  test('is not sent a signal that does not exist', async () => {
+    const bed = await startCase(['store']);
+    bed.signal('n1', 'SIGSTOPP');
+    await expect(bed.run(100)).rejects.toMatchObject({ code: 'bad-usage' });
+  });
+
+  test.each([
+    ['segfaults', [11]],
+    ['traps', [4]],
+    ['raises', [8]],
+    ['aborts', [6]],
+    ['is-aborted', []],
+    ['is-killed', []],
+    ['exits', []],
+  ])('whose worker %s has crashed with the signals %j', async (how, signals) => {
+    const bed = await runCase(['worker', how]);
+    expect([bed.exits[0]?.status, bed.crashSignals]).toEqual([0, signals]);
+  });
+
+  test('has not crashed if its health check has', async () => {
+    const bed = await startCase(['store'], { healthCheck: ['/app/cases', 'worker', 'aborts'] });
+    await bed.run(1000);
+    expect(bed.crashSignals).toEqual([]);
+  });
+
+  test("has Docker's capabilities, and may enter its own root, but no other", async () => {
+    const bed = await runCase(['drop_root']);
+    expect(bed.printed().join('\n')).toMatch(/CapEff:\s00000000a80425fb\s+CapBnd:\s00000000a80425fb/);
+    const denied = 'Operation not permitted';
+    expect(
+      bed
+        .printed()
+        .slice(-4)
+        .map((line) => line.replace(/.*[:=] /, '')),
+    ).toEqual(['0', denied, '0', denied]);
+    expect([...bed.gaps]).toEqual([expect.stringContaining('`chroot` with another root')]);
   });
 
   test('that does not exist exits as in a container', async () => {

@@ -35,6 +35,8 @@ export interface System {
 /** A child starts with a copy of this. The kernel has the rest: threads, descriptors, signals and memory. */
 export interface Process {
   readonly id: number;
+  /** It is the container's health check, or was started by that. */
+  readonly isOfHealthCheck: boolean;
   workingFolder: Inode;
   umask: number;
   /** The effective IDs. */

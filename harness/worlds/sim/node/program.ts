@@ -37,6 +37,7 @@ export function scriptProgram(
   });
   return {
     ...program,
+    reportsUncaught: true,
     nameOnDisk: (path) => nameOnDisk(imageOf(settings), path),
     pathOf: (name) => resolve(imageOf(settings).workingFolder, name),
   };
@@ -46,8 +47,8 @@ const starter = (launch: Launch) => (machine: Machine) => outsideProcess(() => n
 
 /**
  * A process without an entry file, in which the harness runs its clients. Code that was loaded normally sees the
- * simulated clock, timers, randomness and `fetch` during the events of this process. It never exits by itself, and an
- * uncaught error ends the run.
+ * simulated clock, timers, randomness and `fetch` during the events of this process. It never exits by itself, not even
+ * after an uncaught error.
  */
 export function harnessProgram(): Program {
   // Actions read pitchpole's own variables, as they do on containers.

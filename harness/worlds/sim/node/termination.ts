@@ -2,6 +2,8 @@
 import type { EventEmitter } from 'node:events';
 import { constants } from 'node:os';
 import { inspect, types } from 'node:util';
+import { seconds } from '#harness/core/model/define';
+import type { Nanos } from '#harness/core/model/types';
 import type { NodeProcess } from './process.ts';
 
 export type Origin = 'uncaughtException' | 'unhandledRejection';
@@ -13,12 +15,17 @@ const ignoredSignals = new Set(['SIGCHLD', 'SIGCONT', 'SIGPIPE', 'SIGURG', 'SIGU
 const failedHandlerCode = 7;
 const unsettledAwaitCode = 13;
 
+/** How long a handler of uncaught errors may take to shut the process down. */
+const shutdownTime = seconds(5);
+
 export class Termination {
   hasEnded = false;
   /** True while the entry module waits in a top-level `await`. */
   isEntryPending = false;
   readonly #owner: NodeProcess;
   #state: 'running' | 'idle' | 'exiting' = 'running';
+  /** The last error that nothing but such a handler has caught. */
+  #handled: { readonly error: unknown; readonly at: Nanos } | undefined;
 
   constructor(owner: NodeProcess) {
     this.#owner = owner;
@@ -61,7 +68,18 @@ export class Termination {
         }
       }
     }
-    this.#end(Number(process.exitCode ?? 0) & 0xff, error);
+    this.#end(Number(process.exitCode ?? 0) & 0xff, error ?? this.#recentError());
+  }
+
+  #recentError(): unknown {
+    const { error, at = 0 } = this.#handled ?? {};
+    return this.#owner.machine.clock.monotonic() - at <= shutdownTime ? error : undefined;
+  }
+
+  /** Returns whether the program has a handler for it. */
+  #handle(event: Origin, error: unknown, detail: unknown): boolean {
+    this.#handled = { error, at: this.#owner.machine.clock.monotonic() };
+    return this.#emit(event, error, detail);
   }
 
   signal(name: string): void {
@@ -71,13 +89,16 @@ export class Termination {
 
   uncaught(thrown: unknown, origin: Origin): void {
     // In the clients' process, it is an error of the harness or of the config file.
-    if (this.#owner.launch.entry === undefined) throw thrown;
+    if (this.#owner.launch.entry === undefined) {
+      this.#owner.machine.escaped(thrown);
+      return;
+    }
     if (this.hasEnded || (origin === 'unhandledRejection' && this.#absorbsRejection(thrown))) return;
     const error = origin === 'unhandledRejection' ? asError(thrown) : thrown;
     this.#refuseBrokenSetup(error);
     try {
       this.#emit('uncaughtExceptionMonitor', error, origin);
-      if (this.#emit('uncaughtException', error, origin)) return;
+      if (this.#handle('uncaughtException', error, origin)) return;
     } catch (second) {
       this.#report(second);
       this.#end(failedHandlerCode, second);
@@ -95,7 +116,7 @@ export class Termination {
     if (mode === 'strict') return false;
     try {
       // The real promise is not known here.
-      if (this.#emit('unhandledRejection', reason, new Promise(() => {}))) return true;
+      if (this.#handle('unhandledRejection', reason, new Promise(() => {}))) return true;
     } catch (error) {
       this.uncaught(error, 'uncaughtException');
       return true;

@@ -12,8 +12,9 @@ import { chunkSize } from '../disk/sparse-bytes.ts';
 export interface LimitSizes {
   readonly files: number;
   readonly memory: number;
-  /** Using more only makes a pass partial. */
+  /** Using more makes a pass partial, or inconclusive if the user has set that limit. */
   readonly containerMemory: number;
+  readonly isSetByUser?: boolean;
 }
 
 const [mebibyte, gibibyte] = [2 ** 20, 2 ** 30];

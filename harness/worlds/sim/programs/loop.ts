@@ -10,11 +10,11 @@ import { formatCount, formatDuration } from '#harness/core/measure/format';
 import type { NodeId } from '#harness/core/model/types';
 import { BusyNode } from '#harness/core/util/errors';
 import { boundEarly } from '../../common/late-binding.ts';
+import { catchErrors, type ErrorCatcher, type Origin } from '../../common/uncaught.ts';
 import { noteEventEnd, noteEventStart } from '../activity.ts';
 import { TooManyEvents } from '../event-loop.ts';
 import type { Scheduler } from '../scheduler.ts';
 import type { RunningProgram } from './machine.ts';
-import { catchErrors, type ErrorCatcher, type Origin } from './uncaught.ts';
 
 // Captured before a simulated program or a fake timer can replace it.
 const realImmediate = boundEarly(timers.setImmediate);

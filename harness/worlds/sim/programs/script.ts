@@ -18,9 +18,9 @@ export function runScript(machine: Machine, steps: readonly ScriptLine<Program['
   let child: Child | undefined;
   let isStopping = false;
 
-  function runFrom(index: number): void {
+  function runFrom(index: number, lastError?: unknown): void {
     const step = steps[index];
-    if (step === undefined) machine.exit(0);
+    if (step === undefined) machine.exit(0, lastError);
     else if ('sleep' in step) machine.after(step.sleep, () => runFrom(index + 1));
     else if ('print' in step) {
       machine.print('stdout', `${step.print}\n`);
@@ -30,7 +30,7 @@ export function runScript(machine: Machine, steps: readonly ScriptLine<Program['
         child = undefined;
         const skips = status === 0 ? 0 : step.skips;
         if (skips === undefined || isStopping) machine.exit(status, error);
-        else runFrom(index + 1 + skips);
+        else runFrom(index + 1 + skips, status === 0 ? error : undefined);
       });
     }
   }

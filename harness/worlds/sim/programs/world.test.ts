@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { CallFault, Calls } from '#harness/core/faults/cluster';
+import { deathsOf } from '#harness/core/measure/deaths';
 import type { Trace } from '#harness/core/trace/trace';
 import type { SimEvent } from './journal.ts';
 import type { Machine, Program } from './machine.ts';
@@ -98,8 +99,19 @@ describe('faults', () => {
     expect(lifeOf('api')).toEqual(['started', 'crashed', 'started', 'crashed', 'started', 'crashed', 'started']);
     expect(history().events.find(({ kind }) => kind === 'crashed')).toMatchObject({
       name: 'Error: connection closed',
-      data: { restartedAfterCode: 1 },
+      data: { restartedAfterCode: 1, talksTo: ['db'] },
     });
+  });
+
+  it('records the crash of a worker, but not one that aborts while the system starts', async () => {
+    const supervisor = scripted((machine) => {
+      machine.processCrashed('worker', 6);
+      machine.after(5000 * ms, () => machine.processCrashed('worker', 6));
+    });
+    const { play, cluster, history, lifeOf } = await startToy({ programs: { api: deployed(supervisor) } });
+    await play(() => cluster.sleep(6000 * ms));
+    expect(lifeOf('api')).not.toContain('crashed');
+    expect(deathsOf(history())).toMatchObject([{ of: 'bug', event: { data: { exitCode: 134, process: 'worker' } } }]);
   });
 
   it('kills a process that ignores its stop signal after the timeout', async () => {
@@ -114,6 +126,7 @@ describe('faults', () => {
     expect(signal.mock.calls).toEqual([['SIGINT']]);
     expect(history().events.slice(2)).toEqual([
       { at: expect.toSatisfy((at: number) => at < 50 * ms), node: 'db', kind: 'stopped' },
+      { at: 2000 * ms, node: 'api', kind: 'note', name: 'exemption', data: 'killed-after-grace' },
       { at: 2000 * ms, node: 'api', kind: 'stopped' },
     ]);
   });

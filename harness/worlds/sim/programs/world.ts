@@ -12,6 +12,7 @@ import type { World, WorldOptions } from '#harness/core/model/world';
 import { SelfCheckCollector } from '#harness/core/self-checks/collector';
 import { defined } from '#harness/core/util/defined';
 import { assert, HarnessError, Refusal, SimulationGap } from '#harness/core/util/errors';
+import { noteClientErrors } from '../../common/client-errors.ts';
 import { checkStartOrder } from '../../common/helpers.ts';
 import { checkAlive, startAll, untilAssembled } from '../../common/start-up/start-up.ts';
 import type { StubServer } from '../../common/stubs/server.ts';
@@ -60,6 +61,8 @@ export async function createProgramWorld(
   const watched = { now: clients.now, soFar: recorder.soFar };
   loop.watch = watchEvents && ((node, number) => watchEvents(node, number, watched));
   const logs = createLogs(options, deployment, clients);
+  const noteClientError = noteClientErrors(options, clients.now, logs.mask);
+  clients.host.onEscaped = (error) => (error instanceof HarnessError ? loop.fail(error) : noteClientError(error));
   const tasks = createTasks(options);
   const caveats = createCaveats(options, clients, logs);
   const selfChecks = new SelfCheckCollector({

@@ -11,7 +11,7 @@ import type { ContractService } from '#harness/service/contracts/contract';
 import { type ContractDefinition, functionNameOf, type Given, type Plan } from '../definition.ts';
 import { damagedMinority } from '../minority.ts';
 import { usableResults } from '../perform.ts';
-import { recovered, servesAfterRounds, settlesAfterRounds, unrepairedNodes } from '../recovery.ts';
+import { recovered, repairsTornWrites, servesAfterRounds, settlesAfterRounds, unrepairedNodes } from '../recovery.ts';
 import { onBusyHost } from '../time/busy-host.ts';
 import { triesCandidates, withValidProposal } from '../unpromised.ts';
 import { measuredPromises, soughtEvidence } from './evidence.ts';
@@ -71,6 +71,8 @@ export function scenarioOf<Promises extends object>(
       nemeses,
       run: steps,
       recover,
+      // A contract with its own rule for refusals knows what a power cut may leave.
+      tearsNoWrite: definition.mayRefuse === undefined && !repairsTornWrites(promises),
       mayRefuse,
       mayStayDown: (history) => damagedMinority(history, promises),
       rules,

@@ -12,7 +12,7 @@ import { nemesesOfReplicas, nemesesOfSearch, survivedCrashes } from '#workloads/
 import { exceptUnprovenTerms } from '../../consensus/rules/terms.ts';
 import { damagedMinority, nemesesOfDamage } from '../minority.ts';
 import { hashesOf } from '../promises.ts';
-import { recovered, servesAfterRounds, settlesAfterRounds, unrepairedNodes } from '../recovery.ts';
+import { recovered, repairsTornWrites, servesAfterRounds, settlesAfterRounds, unrepairedNodes } from '../recovery.ts';
 import { defaultDuration, generatedHistories } from '../search.ts';
 import { keptValues } from './kept-values.ts';
 import { promisesOf } from './promises.ts';
@@ -61,6 +61,7 @@ export function workloadPattern(service: SearchedService, load: Scenario): Omit<
       pacesWorkload: true,
       isOpenEnded: true,
       hasEpisodes: true,
+      tearsNoWrite: !repairsTornWrites(promises),
       mayRefuse,
       mayStayDown: (history) => damagedMinority(history, promises),
     },

@@ -3,6 +3,7 @@ import { closeSync, constants, existsSync, lstatSync, openSync, readdirSync, rea
 import { uptime } from 'node:os';
 import { posix } from 'node:path';
 import type { NodeId } from '#harness/core/model/types';
+import { assertionVolume } from '#harness/core/self-checks/assertions';
 import { mayHoldData } from '#harness/worlds/common/outside-files';
 import type { AgentContext } from '../context.ts';
 import { engineRoots } from '../disk/storage.ts';
@@ -48,7 +49,9 @@ export function createSparedFiles(
     const { GraphDriver, Mounts = [] } = (await call('GET', `/containers/${locationOf(node).container}/json`))
       .body as Inspected;
     // A bind mount is a folder of the user's, and read-only.
-    const volumes = Mounts.filter(({ Type, RW }) => Type === 'volume' && RW === true);
+    const volumes = Mounts.filter(
+      ({ Type, RW, Destination }) => Type === 'volume' && RW === true && Destination !== assertionVolume,
+    );
     const layer = { Destination: '/', Source: GraphDriver?.Data?.UpperDir ?? start.layer };
     earlier.push(...usedBy(node));
     for (const { descriptor } of watched.get(node)?.values() ?? []) closeSync(descriptor);

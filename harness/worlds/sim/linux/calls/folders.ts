@@ -1,11 +1,12 @@
 /** Lists folders, and changes the working folder. */
 import { dirname } from 'node:path';
 import { isWithin } from '../../node/fs/paths.ts';
-import { Errno, isFolder, roundUp, struct, typeOf } from '../abi.ts';
+import { Errno, isFolder, Missing, roundUp, struct, typeOf } from '../abi.ts';
 import type { Inode } from '../files/inode.ts';
 import { existing, inodeAt, namesIn } from '../files/lookup.ts';
 import { childOf } from '../files/walk.ts';
 import type { Call, Handlers, Reply } from './call.ts';
+import { isPrivileged } from './identity.ts';
 
 const headerSize = 19;
 const encodeHeader = struct(headerSize, { inode: [0, 8], next: [8, 8], size: [16, 2], type: [18, 1] });
@@ -13,6 +14,13 @@ const encodeHeader = struct(headerSize, { inode: [0, 8], next: [8, 8], size: [16
 export const folderCalls: Handlers = {
   chdir: (call) => enter(call, existing(call.place(0, true))),
   fchdir: (call) => enter(call, call.inode(0)),
+  // Entry points use `chroot --userspec=… /` only to change the user.
+  chroot(call) {
+    const path = pathOfFolder(call, existing(call.place(0, true)));
+    if (!isPrivileged(call.process)) throw new Errno('EPERM');
+    if (path !== '/') throw new Missing('EPERM', 'another root than `/`');
+    return 0;
+  },
   getcwd(call) {
     const bytes = Buffer.from(`${pathOfFolder(call, call.process.workingFolder)}\0`);
     if (bytes.length > call.long(1)) throw new Errno('ERANGE');

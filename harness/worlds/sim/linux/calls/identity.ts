@@ -15,7 +15,7 @@ const maxGroups = 65_536;
 const nameSize = 16;
 
 /** Those that Docker gives to root. */
-const capabilities = 0xa804_25fb;
+export const capabilities = 0xa804_25fb;
 const lastCapability = 37;
 const capabilityVersions = { first: 0x1998_0330, second: 0x2007_1026, third: 0x2008_0522 };
 
@@ -140,7 +140,7 @@ function prctl(call: Call): Reply {
 
 const idAt = (call: Call, index: number): number => call.int(index) >>> 0;
 
-const isPrivileged = (process: Process): boolean => process.uid === 0 || process.keepsCapabilities;
+export const isPrivileged = (process: Process): boolean => process.uid === 0 || process.keepsCapabilities;
 
 /** The ID that new files get is always the effective one. */
 function keepFileId(call: Call, id: number): Reply {

@@ -62,6 +62,14 @@ describeConformance('sockets', () => {
     ]);
   });
 
+  test.each([
+    [2000, 'timed out'],
+    [300, 'closed'],
+  ])('`TCP_USER_TIMEOUT` of 500 ms with a peer that reads every %i ms: %s', async (interval, outcome) => {
+    for (const address of [loopback, addressOf(0)])
+      expect((await runCase(['impatient_sender', address, `${interval}`])).printed().at(-1)).toBe(outcome);
+  });
+
   test('random calls', async () => {
     for (const seed of seeds)
       await expectSame(['random_sockets', `${seed}`], { seed, address: seed % 2 ? loopback : addressOf(0) });

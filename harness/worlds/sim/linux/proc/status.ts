@@ -1,5 +1,6 @@
 /** The files `stat` and `status` of a process or a thread, as proc(5) describes them. */
 import { Errno } from '../abi.ts';
+import { capabilities, isPrivileged } from '../calls/identity.ts';
 import { ticksPerSecond } from '../calls/limits.ts';
 import type { Process, System } from '../system.ts';
 import { pageSize, stackTop } from '../x86-64.ts';
@@ -11,7 +12,7 @@ export const pages = 1024;
 
 const stateNames: Readonly<Record<string, string>> = { R: 'running', S: 'sleeping', T: 'stopped' };
 const [noTerminal, normalPriority, childSignal] = ['0 -1', '20 0', 17];
-const noCapabilities = '0'.repeat(16);
+const capabilityText = (set: number): string => set.toString(16).padStart(16, '0');
 
 function stateOf(system: System, process: Process, id: number): Family & ThreadState {
   const family = familyOf(system, process);
@@ -69,7 +70,11 @@ export function describeStatus(system: System, process: Process, id: number): st
     SigBlk: mask(signals.blocked),
     SigIgn: mask(signals.ignored),
     SigCgt: mask(signals.caught),
-    ...Object.fromEntries(['Inh', 'Prm', 'Eff', 'Bnd', 'Amb'].map((set) => [`Cap${set}`, noCapabilities])),
+    CapInh: capabilityText(0),
+    CapPrm: capabilityText(isPrivileged(process) ? capabilities : 0),
+    CapEff: capabilityText(isPrivileged(process) ? capabilities : 0),
+    CapBnd: capabilityText(capabilities),
+    CapAmb: capabilityText(0),
     NoNewPrivs: 0,
     Seccomp: 0,
     Cpus_allowed: (2 ** system.cpus - 1).toString(16),

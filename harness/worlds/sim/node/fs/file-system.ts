@@ -2,6 +2,7 @@
 import { constants } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { bytesUntilMidway } from '#harness/core/faults/crash-point';
+import { assertionFile } from '#harness/core/self-checks/assertions';
 import type { Random } from '#harness/core/util/random';
 import type { FileContent } from '../../disk/file-content.ts';
 import type { FileCall } from '../../programs/machine.ts';
@@ -149,6 +150,7 @@ export class FileSystem {
     if (stored === undefined) {
       const stream = file.path.slice('/dev/'.length);
       if (stream === 'stdout' || stream === 'stderr') this.owner.machine.print(stream, Buffer.from(bytes).toString());
+      if (file.path === assertionFile) this.owner.machine.writeAssertions(bytes);
       return;
     }
     this.#requireSpace(bytes.length);

@@ -33,7 +33,19 @@ export interface ImageEntry {
   readonly isExecutable: boolean;
 }
 
-const emptyFolders = ['/data', '/dev', '/etc', '/home', '/root', '/run', '/tmp', '/var/lib', '/var/log', '/var/tmp'];
+const emptyFolders = [
+  '/data',
+  '/dev',
+  '/dev/shm',
+  '/etc',
+  '/home',
+  '/root',
+  '/run',
+  '/tmp',
+  '/var/lib',
+  '/var/log',
+  '/var/tmp',
+];
 const folder: ImageEntry = { kind: 'directory', size: 4096, isExecutable: true };
 /** Stored runs appear here while the simulation is running. */
 const resultsFolder = '.pitchpole';

@@ -6,6 +6,7 @@
  * Each operation below is therefore ordered so that every prefix shows either the old state or the new one.
  */
 import { dirname, join } from 'node:path';
+import { assertionFile } from '#harness/core/self-checks/assertions';
 import type { SimDisk } from '../../disk/disk.ts';
 import type { FileContent } from '../../disk/file-content.ts';
 import { fail } from './errors.ts';
@@ -20,9 +21,11 @@ export interface Entry {
   readonly original?: ImageEntry;
 }
 
-const devices = new Set(
-  ['null', 'zero', 'random', 'urandom', 'stdin', 'stdout', 'stderr'].map((name) => `/dev/${name}`),
-);
+const devices = new Set([
+  ...['null', 'zero', 'random', 'urandom', 'stdin', 'stdout', 'stderr'].map((name) => `/dev/${name}`),
+  // Like a device, it gets no faults of the disk, and what is written to it leaves the machine.
+  assertionFile,
+]);
 const deleted = '//deleted';
 const nothing = new Uint8Array(0);
 

@@ -5,6 +5,7 @@ import { constants } from 'node:os';
 import { resolve } from 'node:path';
 import realProcess from 'node:process';
 import { parseEnv } from 'node:util';
+import { assertionVariables } from '#harness/core/self-checks/assertions';
 import { defaultPath } from '#harness/worlds/common/dockerfile';
 import { processClocks } from '../clock.ts';
 import type { Launch } from '../options.ts';
@@ -37,8 +38,9 @@ export function createProcessObject(owner: NodeProcess, launch: Launch, control:
   return Object.defineProperty(process, Symbol.toStringTag, { value: 'process' });
 }
 
-function facts({ machine }: NodeProcess, { argv, execArgv, env }: Launch): object {
-  const variables = { PATH: defaultPath, HOME: homeFolder, HOSTNAME: machine.id, ...env };
+function facts({ machine }: NodeProcess, { entry, argv, execArgv, env }: Launch): object {
+  const ofAssertions = entry === undefined ? {} : assertionVariables(env);
+  const variables = { PATH: defaultPath, HOME: homeFolder, HOSTNAME: machine.id, ...ofAssertions, ...env };
   return {
     version,
     versions,

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
-import { caveatsIn } from '#harness/core/faults/caveats';
+import { caveatsIn, doubtsIn } from '#harness/core/faults/caveats';
 import type { FaultSpec } from '#harness/core/faults/faults';
 import { nodeProgram } from '../../node/program.ts';
 import { writeProject } from '../../node/testing/project.ts';
+import { scripted } from '../testing/bed.ts';
 import { deployed, ms, startToy } from '../testing/toy-system.ts';
 
 const damage: FaultSpec = { kind: 'disk-rot', nodes: ['api'], corruption: { kind: 'truncate', bytes: 1 } };
@@ -26,4 +27,14 @@ test.each([
     await cluster.sleep(100 * ms);
   });
   expect(caveatsIn(history())).toEqual(caveats);
+});
+
+test.each([
+  [{}, 1, 0],
+  [{ memory: 2 ** 26 }, 0, 1],
+])('outgrowing the memory of a container with %j gives %i caveats and %i doubts', async (settings, caveats, doubts) => {
+  const greedy = scripted((machine) => machine.limits.measured(2 ** 30, 0));
+  const { cluster, play, history } = await startToy({ programs: { api: deployed(greedy, settings) } });
+  await play(() => cluster.sleep(ms));
+  expect([caveatsIn(history()).length, doubtsIn(history()).length]).toEqual([caveats, doubts]);
 });

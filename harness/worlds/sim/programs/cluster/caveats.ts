@@ -1,5 +1,5 @@
 /** Records what limits the proof of a simulated run. */
-import { caveatNote } from '#harness/core/faults/caveats';
+import { caveatNote, doubtNote } from '#harness/core/faults/caveats';
 import { serviceOf } from '#harness/core/faults/topology';
 import type { NodeEvent, NodeId } from '#harness/core/model/types';
 import type { WorldOptions } from '#harness/core/model/world';
@@ -28,10 +28,10 @@ export function createCaveats(options: WorldOptions, clients: Clients, { mask }:
   const lookForData = (): void => {
     hadData ||= hosts.some(({ disk }) => disk.list().length > 0);
   };
-  const note = (node: NodeId, caveat: string): void => {
+  const note = (node: NodeId, caveat: string, name = caveatNote): void => {
     if (recorded.has(caveat)) return;
     recorded.add(caveat);
-    recorder.event({ at: clients.now(), node, kind: 'note', name: caveatNote, data: caveat });
+    recorder.event({ at: clients.now(), node, kind: 'note', name, data: caveat });
   };
   return {
     changed(node, kind) {
@@ -51,8 +51,9 @@ export function createCaveats(options: WorldOptions, clients: Clients, { mask }:
       // Memory is measured at moments of real time, which must not show in the history.
       for (const { id, limits } of hosts) {
         const size = sizeText(limits.sizes.containerMemory);
-        if (limits.hasOutgrownContainer)
-          note(id, `${serviceOf(id)} used more than ${size} of memory, at which its container would be killed`);
+        if (!limits.hasOutgrownContainer) continue;
+        const clause = `${serviceOf(id)} used more than ${size} of memory, at which its container would be killed`;
+        note(id, clause, limits.sizes.isSetByUser ? doubtNote : caveatNote);
       }
       lookForData();
       if (recorder.header.linux !== undefined && firstWithoutPower !== undefined && !hadData)

@@ -42,7 +42,15 @@ export function createClients(kernel: Kernel, program: Program): Clients {
   host.restart();
   const process = host.process as ProgramProcess;
   let zero: Nanos | undefined;
-  const after: Clients['after'] = (delay, action) => process.postAt(scheduler.now + Math.ceil(delay), action);
+  const after: Clients['after'] = (delay, action) =>
+    process.postAt(scheduler.now + Math.ceil(delay), () => {
+      try {
+        action();
+      } catch (error) {
+        // This is the harness's own code, whose error must not be taken for that of a driver.
+        loop.fail(error);
+      }
+    });
   return {
     host,
     now: () => (zero === undefined ? 0 : scheduler.now - zero),

@@ -4,6 +4,7 @@ import type { Corruption, FaultTable } from '#harness/core/faults/faults';
 import { formatDuration } from '#harness/core/measure/format';
 import { seconds } from '#harness/core/model/define';
 import type { Evidence, NodeId } from '#harness/core/model/types';
+import { defaultStopTimeout } from '#harness/worlds/common/exit-event';
 import { syncingAfterHeal } from '#harness/worlds/common/start-up/first-start';
 import { diskFaultKinds, diskFaults } from '../../disk/disk-faults.ts';
 import { combineEvidence, type Injector } from '../../injector.ts';
@@ -14,7 +15,6 @@ import { filesToDamage, spareOtherFiles } from './data-files.ts';
 import type { Service } from './service.ts';
 
 const responseTimeout = seconds(30);
-const defaultStopTimeout = seconds(10);
 
 /** The faults that need the simulated disk. */
 export const simulatedDiskFaults = ['power', 'torn-write', 'crash-point', 'disk-rot', ...diskFaultKinds] as const;
@@ -32,6 +32,7 @@ interface Parts extends Pick<Cluster, 'inspect'> {
   readonly clients: Clients;
   /** See `WorldOptions`. */
   readonly checksLosses: boolean;
+  readonly tearsNoWrite: boolean;
   serviceOf(id: NodeId): Service;
 }
 
@@ -77,7 +78,7 @@ export function programFaults(parts: Parts): FaultTable & Pick<Cluster, 'restart
 
   let mayTear = !parts.checksLosses;
   const cutPower: typeof power = (fault) => {
-    const cut = mayTear ? fault : { ...fault, tears: false as const };
+    const cut = mayTear && !parts.tearsNoWrite ? fault : { ...fault, tears: false as const };
     mayTear = true;
     return power(cut);
   };
@@ -130,6 +131,7 @@ async function stop(nodes: readonly NodeId[], { injector, clients, serviceOf }: 
     while (host.up() && clients.now() < deadline) {
       await clients.sleep(Math.min(deadline - clients.now(), clients.pollInterval(clients.now() - began)));
     }
+    if (host.up()) serviceOf(id).noteForcedStop();
     await clients.act(`stop timeout ${id}`, () => {
       host.holdDown('stopped');
       host.releaseDown();

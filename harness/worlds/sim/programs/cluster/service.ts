@@ -1,18 +1,18 @@
 /** A program in place of a container: its restart policy, its readiness, and what the history records of its life. */
 
-import { constants } from 'node:os';
 import { StringDecoder } from 'node:string_decoder';
+import { inspect } from 'node:util';
 import type { ProgramChannel } from '#harness/core/client-program/channel';
 import { clientProgramId } from '#harness/core/client-program/model';
+import { stubsName } from '#harness/core/exemptions/fatal-exits';
 import { unsimulatedNote } from '#harness/core/faults/malfunction';
 import { type NodeId, substitutionNote } from '#harness/core/model/types';
 import type { WorldOptions } from '#harness/core/model/world';
 import type { SelfCheckCollector } from '#harness/core/self-checks/collector';
-import { errorMessage } from '#harness/core/util/errors';
 import { memoryLimitOf } from '#harness/worlds/common/container-memory';
-import { crashWhileStopping, exitEventOf } from '#harness/worlds/common/exit-event';
+import { crashWhileStopping, exitEventOf, forcedStop, processCrashOf } from '#harness/worlds/common/exit-event';
 import { helperExitError, mayFinish } from '#harness/worlds/common/helpers';
-import { RecentOutput } from '#harness/worlds/common/last-output';
+import { lastOutputOf, RecentOutput } from '#harness/worlds/common/last-output';
 import { createRestartPolicy, policyOf } from '#harness/worlds/common/restart-policy';
 import type { StartingNode } from '#harness/worlds/common/start-up/model';
 import type { Tasks } from '#harness/worlds/common/tasks';
@@ -20,6 +20,7 @@ import type { DeployedProgram, ProgramSettings } from '../deployment.ts';
 import type { ProgramHost } from '../host.ts';
 import { limitsFor } from '../limits.ts';
 import { addressOf as addressForClients } from '../network/internet.ts';
+import { signalNumber } from '../signals.ts';
 import type { Caveats } from './caveats.ts';
 import type { Clients } from './clients.ts';
 import type { Logs } from './logs.ts';
@@ -27,6 +28,7 @@ import type { Logs } from './logs.ts';
 export interface Service extends StartingNode {
   readonly host: ProgramHost;
   readonly setting: ProgramSettings;
+  noteForcedStop(): void;
   /** `ip:port`. Default for `port`: the first of its settings. */
   addressOf(port?: number): string;
 }
@@ -65,7 +67,8 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
     const code = codeOf(status);
     exitCode = code;
     channel?.exited(code);
-    if (error !== undefined && recent.isEmpty) recent.add(errorMessage(error), scheduler.now / 1e6);
+    // A handler may have logged the error in a form of its own, or not at all.
+    if (error !== undefined) recent.explainBy(headlineOf(error));
     const delayMs = restartDelayMs(code, (scheduler.now - startedAt) / 1e6);
     const restarts = delayMs !== undefined;
     if (restarts) {
@@ -75,12 +78,18 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
     if (tasks.exited(id, settings, { code, restarts })) return;
     const isStartingUp = !clients.hasBegun();
     if (!isHelper) {
-      const event = exitEventOf({ code, lastOutput: lastOutput(), restarts, isStartingUp });
+      const isUncaught = program.reportsUncaught ? error !== undefined : recent.endsWithError(scheduler.now / 1e6);
+      const exit = { code, lastOutput: lastOutput(), restarts, isStartingUp, isUncaught };
+      const event = exitEventOf({ ...exit, talksTo: partners() });
       recorder.event({ at: clients.now(), node: id, ...event });
     } else if (!isStartingUp && !restarts && !(code === 0 && mayFinish(settings))) {
       kernel.loop.fail(helperExitError(target.name, id, 'unexpectedly', lastOutput()));
     }
   };
+  const partners = (): NodeId[] =>
+    kernel.internet
+      .partnersOf(host, (other) => other === clients.host || other.isClient)
+      .map((other) => (other === clients.host ? stubsName : other.id));
   const restart = (incarnation: number): void => {
     if (incarnation !== host.incarnation()) return;
     restarting = undefined;
@@ -97,12 +106,17 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
     id,
     program,
     aliases: [...(settings.aliases ?? []), ...(settings.hostname === undefined ? [] : [settings.hostname])],
-    limits: limitsFor(memoryLimitOf(settings)),
+    limits: { ...limitsFor(memoryLimitOf(settings)), isSetByUser: settings.memory !== undefined },
     observer: {
       exited,
       exitedOnRequest(status) {
         const crash = crashWhileStopping(codeOf(status), lastOutput());
         if (crash !== undefined && !isHelper) recorder.event({ at: clients.now(), node: id, ...crash });
+      },
+      processCrashed(name, signal) {
+        if (isHelper) return;
+        const exit = { code: 128 + signal, lastOutput: lastOutput(), isStartingUp: !clients.hasBegun() };
+        recorder.event({ at: clients.now(), node: id, ...processCrashOf(name, exit) });
       },
       printed(_, line) {
         recent.add(line, scheduler.now / 1e6);
@@ -150,6 +164,7 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
     alive: () => host.up() || restarting === host.incarnation(),
     incarnation: () => host.incarnation(),
     exitCode: async () => exitCode,
+    noteForcedStop: () => recorder.event({ at: clients.now(), node: id, ...forcedStop }),
     lastOutput,
     lines: () => lines,
     addressOf,
@@ -159,6 +174,10 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
   };
 }
 
+/** From what Node.js prints for an uncaught error. */
+const headlineOf = (error: unknown): string =>
+  lastOutputOf((typeof error === 'string' ? error : inspect(error)).split('\n'));
+
 /** As a shell or Docker reports it. */
 const codeOf = (status: number | string): number =>
-  typeof status === 'number' ? status : 128 + (constants.signals[status as NodeJS.Signals] ?? 0);
+  typeof status === 'number' ? status : 128 + (signalNumber(status) ?? 0);

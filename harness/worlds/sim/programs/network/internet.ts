@@ -69,6 +69,8 @@ export class Internet {
   readonly ownAddressOf: (index: number) => string;
   private readonly byAddress = new Map<string, ProgramHost>();
   private readonly names = new Map<string, string[]>([['localhost', [loopback]]]);
+  /** The machines that each one has looked up, connected to or sent a datagram to. */
+  private readonly contacts = new Map<ProgramHost, Set<ProgramHost>>();
   /** Indexed by `from * maxHosts + to`. */
   private readonly traffic: Traffic[];
 
@@ -105,6 +107,24 @@ export class Internet {
   /** The machine that receives what `from` sends to `address`. */
   route(from: ProgramHost, address: string): ProgramHost | undefined {
     return isLoopback(address) ? from : this.byAddress.get(address);
+  }
+
+  /** Notes that `from` has asked for the machine with this address, whether or not it was there. */
+  contact(from: ProgramHost, address: string): void {
+    const to = this.route(from, address);
+    if (to !== undefined) this.contacts.set(from, (this.contacts.get(from) ?? new Set()).add(to));
+  }
+
+  /**
+   * The machines that `host` has contacted, directly or through others such as a proxy, and those that have contacted it.
+   *
+   * @param isClient tells the machines of clients, whose own contacts do not count
+   */
+  partnersOf(host: ProgramHost, isClient: (host: ProgramHost) => boolean): ProgramHost[] {
+    const contactsOf = (one: ProgramHost): ProgramHost[] => (isClient(one) ? [] : [...(this.contacts.get(one) ?? [])]);
+    const reached = new Set([host]);
+    for (const one of reached) for (const next of contactsOf(one)) reached.add(next);
+    return this.hosts.filter((other) => other !== host && (reached.has(other) || contactsOf(other).includes(host)));
   }
 
   /** Replaces an address that clients are given by the machine's own. */

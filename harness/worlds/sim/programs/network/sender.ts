@@ -35,7 +35,7 @@ export class Sender {
   readonly to: ProgramHost;
   /** `write` has returned false, and `drained` has not followed yet. */
   isFull = false;
-  /** See `Stream.setUserTimeout`. It is checked at each retransmission. */
+  /** See `Stream.setUserTimeout`. It is checked at each retransmission, and limits the wait for a closed window. */
   userTimeout: Nanos = Number.POSITIVE_INFINITY;
   private unacknowledgedSince: Nanos = 0;
   /** SYN has been sent, and not answered yet. */
@@ -56,6 +56,8 @@ export class Sender {
   private unread = 0;
   private timeouts = 0;
   private alarm: Alarm | undefined;
+  /** Armed while data waits for a peer that does not read. */
+  private windowAlarm: Alarm | undefined;
   private isStopped = false;
 
   constructor(from: ProgramHost, to: ProgramHost, events: SenderEvents) {
@@ -114,6 +116,7 @@ export class Sender {
   /** Sends nothing more. Segments that are on their way still arrive. */
   stop(): void {
     this.isStopped = true;
+    this.windowAlarm?.cancel();
     this.alarm?.cancel();
   }
 
@@ -195,8 +198,26 @@ export class Sender {
       if (segment === this.firstHeld) return;
       this.sent++;
       this.unread += segment.bytes.length;
+      this.windowAlarm?.cancel();
       this.transmit(segment);
     }
+    this.watchWindow();
+  }
+
+  setUserTimeout(timeout: Nanos): void {
+    if (timeout === this.userTimeout) return;
+    this.userTimeout = timeout;
+    this.windowAlarm?.cancel();
+    this.watchWindow();
+  }
+
+  /** Linux counts from its first probe of the window, which it sends after one retransmission timeout. */
+  private watchWindow(): void {
+    const isWaiting = this.sent < this.segments.length && this.unread >= receiveWindow;
+    if (!isWaiting || this.isStopped || !Number.isFinite(this.userTimeout) || this.windowAlarm?.armed()) return;
+    const { scheduler } = this.internet;
+    this.windowAlarm ??= createAlarm(scheduler, () => this.events.timedOut());
+    this.windowAlarm.set(scheduler.now + dataRetry.firstTimeout + this.userTimeout);
   }
 
   private transmit(segment: Segment): void {

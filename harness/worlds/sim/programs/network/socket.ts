@@ -97,7 +97,7 @@ export class Socket implements Stream, Handle {
   }
 
   setUserTimeout(timeout: Nanos | undefined): void {
-    this.sender.userTimeout = timeout ?? Number.POSITIVE_INFINITY;
+    this.sender.setUserTimeout(timeout ?? Number.POSITIVE_INFINITY);
   }
 
   end(): void {

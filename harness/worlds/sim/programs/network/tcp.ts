@@ -61,6 +61,7 @@ export function connect(
   }
   client.adopt(process);
   client.open(events);
+  host.kernel.internet.contact(host, to.address);
   if (peerHost === undefined) {
     // The delay keeps a program that retries at once from stopping time.
     const { scheduler } = host.kernel;

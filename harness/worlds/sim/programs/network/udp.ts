@@ -39,6 +39,7 @@ export function bind(process: ProgramProcess, at: Endpoint, receive: Receiver): 
       const to = internet.translate(given);
       const peer = internet.route(host, to.address);
       if (peer === undefined || !handles.has(socket)) return;
+      internet.contact(host, to.address);
       const copy = Buffer.from(bytes);
       const datagram: IpPacket = {
         from: host.index,

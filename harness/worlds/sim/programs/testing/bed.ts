@@ -44,6 +44,7 @@ export function createBed({ limits, ...options }: Partial<KernelOptions> & Pick<
   const substitutions = new Set<string>();
   const gaps = new Set<string>();
   const sparedReads: string[] = [];
+  const crashSignals: number[] = [];
   const nowMs = (): number => scheduler.now / 1e6;
   const host = (id: NodeId): ProgramHost => {
     const found = internet.hosts.find((each) => each.id === id);
@@ -70,6 +71,8 @@ export function createBed({ limits, ...options }: Partial<KernelOptions> & Pick<
     substitutions: substitutions as ReadonlySet<string>,
     gaps: gaps as ReadonlySet<string>,
     sparedReads: sparedReads as readonly string[],
+    /** Of the processes that have crashed while their node lived on. */
+    crashSignals: crashSignals as readonly number[],
     nowMs,
     /** For its `disk`, `clock` and `address`. */
     host,
@@ -83,6 +86,7 @@ export function createBed({ limits, ...options }: Partial<KernelOptions> & Pick<
         substituted: (text: string) => void substitutions.add(text),
         lacked: (what: string) => void gaps.add(what),
         readSpared: (path: string) => void sparedReads.push(path),
+        processCrashed: (_: string, signal: number) => void crashSignals.push(signal),
         exited(status: number | string, error: unknown) {
           exits.push({ atMs: nowMs(), node: id, status, ...(error === undefined ? {} : { error }) });
         },

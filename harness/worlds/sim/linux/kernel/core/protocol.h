@@ -27,7 +27,7 @@ typedef enum {
   NOTICE_REMAPPED,      // process, address, size, new address, new size or 0
   NOTICE_MADE_WRITABLE, // process, address, size
   NOTICE_FORKED,        // parent, child
-  NOTICE_EXITED,        // process, wait status
+  NOTICE_EXITED,        // process, wait status, whether another process has sent it SIGABRT
   NOTICE_MISSING,       // system call, the value that is not supported; what that value is
   NOTICE_STOPPED_SPIN,  // thread, whose loop counts in its registers
 

@@ -111,7 +111,7 @@ void end_process(int status) {
   drop_pending(&process->pending, ALL_SIGNALS);
   orphan_children(process);
   resume_vfork_caller(process);
-  NOTIFY(NOTICE_EXITED, process->id, status);
+  NOTIFY(NOTICE_EXITED, process->id, status, process->was_told_to_abort);
   report_exit(process);
   end_thread();
 }

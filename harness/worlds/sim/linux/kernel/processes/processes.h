@@ -102,7 +102,8 @@ typedef struct Process {
   AioContext *aio_contexts;
   int vfork_caller; // the thread that waits for this process to exec or exit
   int exit_signal;
-  int stop_signal; // 0 unless it is stopped
+  int stop_signal;        // 0 unless it is stopped
+  bool was_told_to_abort; // another process has sent it SIGABRT
   bool has_exited;
   int status; // as wait reports it. Before the exit, it is 0 unless there is a stop or a continuation to report.
 } Process;

@@ -36,6 +36,8 @@ static void kill_process(Process *process, Signal signal) {
 static void post(Process *process, PendingSignals *pending, Thread *receiver, Signal signal) {
   uint64_t bit = SIGNAL_BIT(signal.number);
   if (process->has_exited || (process->pending.set & SIGNAL_BIT(SIGKILL))) return;
+  if (signal.number == SIGABRT && signal.code != SI_TIMER && signal.sender != process->id)
+    process->was_told_to_abort = true;
   if (bit & STOP_SIGNALS) discard_signals(process, SIGNAL_BIT(SIGCONT));
   if (signal.number == SIGCONT) {
     discard_signals(process, STOP_SIGNALS);

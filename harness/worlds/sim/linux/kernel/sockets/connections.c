@@ -1,8 +1,11 @@
 // Opens and closes connections.
 #include "sockets.h"
+#include <netinet/tcp.h>
 
 // `net.ipv4.tcp_syn_retries`. The first one follows after a second, and each later one after twice the time.
 #define MAX_SYN_RETRIES 6
+// The user timeout counts from the first probe of a closed window.
+#define FIRST_PROBE_MS 200
 
 void join(Socket *one, Socket *other) {
   one->peer = other;
@@ -26,12 +29,33 @@ static void leave_peer(Socket *socket, bool resets) {
   Socket *peer = socket->peer;
   ASSERT(peer->peer == socket);
   socket->peer = peer->peer = NULL;
+  disarm_timer(&socket->window_timer);
+  disarm_timer(&peer->window_timer);
   if (socket->family == AF_UNIX) {
     fail_connection(peer, resets ? ECONNRESET : 0);
   } else if (resets && !(socket->is_write_shut && peer->is_write_shut)) {
     fail_connection(peer, socket->is_write_shut ? EPIPE : ECONNRESET);
   } else {
     receive_end(peer);
+  }
+}
+
+static void give_up_window(void *owner, long expirations) {
+  (void)expirations;
+  leave_peer(owner, true);
+  fail_connection(owner, ETIMEDOUT);
+}
+
+void watch_window(Socket *sender) {
+  if (sender->peer == NULL || sender->type != SOCK_STREAM || !is_internet(sender)) return;
+  long timeout_ms = option_of(sender, IPPROTO_TCP, TCP_USER_TIMEOUT);
+  if (timeout_ms == 0 || !sender->peer->is_receive_buffer_full) {
+    disarm_timer(&sender->window_timer);
+  } else if (!sender->window_timer.is_armed) {
+    long delay_ms = FIRST_PROBE_MS + timeout_ms;
+    struct itimerspec delay = {.it_value = {.tv_sec = delay_ms / 1000, .tv_nsec = delay_ms % 1000 * (SECOND / 1000)}};
+    sender->window_timer = (Timer){.fire = give_up_window, .owner = sender};
+    set_timer(&sender->window_timer, CLOCK_MONOTONIC, 0, delay, NULL);
   }
 }
 

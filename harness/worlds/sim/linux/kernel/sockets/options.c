@@ -122,6 +122,7 @@ SYSCALL(setsockopt, int descriptor, int level, int name, const void *value, sock
   if (size < sizeof(int) && !is_char) return is_number_option(level, name) ? -EINVAL : missing_option(level, name);
   error = set_number(socket, level, name, is_char ? *(uint8_t *)value : *(int *)value);
   if (error < 0) return error;
+  watch_window(socket);
   apply_keep_alive(socket);
   if (socket->type == SOCK_STREAM && socket->state == CONNECTED) update_receive_window(socket);
   return 0;

@@ -72,6 +72,7 @@ typedef struct Socket {
   bool is_awaited;
   Timer syn_timer;
   int syn_retries;
+  Timer window_timer; // armed while the peer inside this machine has no room, if there is a user timeout
 
   Buffer received; // bytes, datagrams, or a listener's connections
   size_t queued;   // how many datagrams or connections that is
@@ -139,6 +140,8 @@ long connect_tcp(Socket *socket, const Address *address, int flags);
 void fail_connection(Socket *socket, int error);
 void receive_end(Socket *socket);
 void disconnect(Socket *socket);
+// Applies TCP_USER_TIMEOUT to a peer on loopback that does not read.
+void watch_window(Socket *sender);
 
 // unix.c
 struct ucred current_credentials(void);

@@ -19,6 +19,7 @@ void update_receive_window(Socket *socket) {
   if (is_full == socket->is_receive_buffer_full) return;
   socket->is_receive_buffer_full = is_full;
   if (socket->id != 0) NOTIFY(NOTICE_SET_READING, socket->id, !is_full);
+  if (socket->peer != NULL) watch_window(socket->peer);
   if (socket->peer != NULL && !is_full) announce(&socket->peer->file, WRITABLE);
 }
 

@@ -243,3 +243,20 @@ CASE(watch_name) {
     previous = answers;
   }
 }
+
+// Sends to a peer that reads everything at this interval in milliseconds, for about three seconds.
+CASE(impatient_sender) {
+  int pair[2];
+  tcp_pair(arguments[0], pair);
+  set(pair[0], IPPROTO_TCP, TCP_USER_TIMEOUT, 500);
+  if (fork() == 0) {
+    for (int slept = 0; slept < 3000; slept += atoi(arguments[1])) {
+      usleep(atoi(arguments[1]) * 1000);
+      recv(pair[1], buffer, sizeof buffer, MSG_DONTWAIT);
+    }
+    _exit(0);
+  }
+  close(pair[1]);
+  while (send(pair[0], buffer, 65536, MSG_NOSIGNAL) > 0) continue;
+  puts(errno == ETIMEDOUT ? "timed out" : "closed");
+}

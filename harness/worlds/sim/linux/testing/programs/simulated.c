@@ -246,3 +246,30 @@ CASE(take) {
   }
   for (;;) usleep(1000), puts("running");
 }
+
+// A supervisor outlives one worker, which ends as the argument says.
+CASE(worker) {
+  const char *how = arguments[0];
+  pid_t worker = fork();
+  if (worker == 0) {
+    if (strcmp(how, "segfaults") == 0) *(volatile int *)NULL = 1;
+    if (strcmp(how, "traps") == 0) __builtin_trap();
+    if (strcmp(how, "raises") == 0) raise(SIGFPE);
+    if (strcmp(how, "aborts") == 0) abort();
+    if (strcmp(how, "exits") != 0) pause();
+    _exit(139);
+  }
+  if (strcmp(how, "is-aborted") == 0) kill(worker, SIGABRT);
+  if (strcmp(how, "is-killed") == 0) kill(worker, SIGKILL);
+  status_of(worker);
+}
+
+// What an entry point does to become another user.
+CASE(drop_root) {
+  SHOW(read(open("/proc/self/status", O_RDONLY), buffer, 4096) > 0);
+  puts(strstr(buffer, "CapEff"));
+  SHOW(chroot("/"));
+  SHOW(chroot("/data"));
+  SHOW(setuid(1000));
+  SHOW(chroot("/"));
+}

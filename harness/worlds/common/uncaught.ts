@@ -1,5 +1,5 @@
 /**
- * Takes over the real process's `uncaughtException` and `unhandledRejection` events while simulations run. An error
+ * Takes over the real process's `uncaughtException` and `unhandledRejection` events while a run lasts. An error
  * that escapes from a simulated program belongs to that program, so other listeners, such as a test runner's, must not
  * see it.
  */
