@@ -2,7 +2,9 @@
  * The `define…` functions give an object literal its type without widening it, and convert durations that are written as
  * text to numbers.
  */
+
 import { type DefinedNemesis, injectionOf, type Nemesis } from '../faults/cluster.ts';
+import { HarnessError } from '../util/errors.ts';
 import {
   type FlawInput,
   type PatternInput,
@@ -78,12 +80,15 @@ export const promisedClient = (
 ): { invoke(invocation: Invocation, done: (completion: Completion) => void): void; close(): void } => ({
   invoke(invocation, done) {
     return perform(invocation).then(done, (error: unknown) => {
-      if (isProgrammingError(error)) throw error;
+      if (isProgrammingError(error) || isRefusedInput(error)) throw error;
       done({ type: 'info', error: String(error) });
     });
   },
   close,
 });
+
+/** Such as an answer past the limit of its size. */
+const isRefusedInput = (error: unknown): boolean => error instanceof HarnessError && error.code === 'bad-input';
 
 /** `fetch` also throws a TypeError for a network failure, but sets its `cause`. */
 const isProgrammingError = (error: unknown): boolean =>

@@ -1,12 +1,15 @@
 /** The pool must show a server and a client what `fetch` shows them. */
+
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { expect, it, onTestFinished } from 'vitest';
+import { promisedClient } from '../../core/model/define.ts';
 import { withPlainStatus } from '../../core/model/stack/plain-status.ts';
 import type { Target } from '../../core/model/target.ts';
+import { answerTooLarge } from '../../core/util/input-limits.ts';
 import { statusHooks } from '../status.ts';
 import { classify } from './errors.ts';
 import { type Reply, sendPlain, viaFetch } from './request.ts';
@@ -73,4 +76,9 @@ it.each(Object.entries(tooLarge))('a response that is too large and %s is refuse
     const reply = await send({}, url, { headers: {}, timeoutMs: 60_000 });
     await expect(reply.text()).rejects.toMatchObject({ code: 'bad-input', message: expect.stringContaining('64 MiB') });
   }
+});
+
+it('a client does not take that refusal for an unknown outcome', async () => {
+  const client = promisedClient(() => Promise.reject(answerTooLarge()));
+  await expect(client.invoke({ action: 'read', input: null }, () => {})).rejects.toThrow('64 MiB');
 });

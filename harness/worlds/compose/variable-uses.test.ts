@@ -4,6 +4,7 @@ import { basename, join } from 'node:path';
 import { afterAll, afterEach, expect, test, vi } from 'vitest';
 import { createSecrets } from '../../core/secrets/secrets.ts';
 import { learnContainer } from '../common/container-secrets.ts';
+import { completeMounts } from '../docker/storage/mounts.ts';
 import { composeFile } from './compose-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-variables-'));
@@ -87,6 +88,7 @@ secrets: { a: { file: login.txt }, b: { environment: CONTENT } }
 configs: { c: { content: plain-settings } }`;
   recorded({ 'compose.yaml': compose, 'login.txt': 'correct-horse\n' }, { CONTENT: 'battery-staple' });
   const secrets = createSecrets();
-  learnContainer(secrets, composeFile(join(folder, 'compose.yaml')).container('api', ['api'], {}));
+  const container = composeFile(join(folder, 'compose.yaml')).container('api', ['api'], {});
+  learnContainer(secrets, completeMounts('api', container, []));
   expect(secrets.mask('correct-horse battery-staple plain-settings')).toBe('*** *** plain-settings');
 });

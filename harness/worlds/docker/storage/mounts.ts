@@ -67,9 +67,10 @@ function checked(mount: Mount): Mount {
       hint: 'Create it. A relative path starts in the working directory; `new URL("./file", import.meta.url)` starts beside the config file.',
     });
   }
-  if (mount.writable === true) return { copy: path, to };
+  const secrecy = mount.secret === true && { secret: true };
+  if (mount.writable === true) return { copy: path, to, ...secrecy };
   const socket = kind === 'folder' ? socketIn(path) : undefined;
-  if (socket === undefined) return { from: path, to };
+  if (socket === undefined) return { from: path, to, ...secrecy };
   throw new HarnessError({
     code: 'bad-usage',
     message: `\`${path}\` cannot be mounted at \`${to}\`: it holds the socket \`${socket}\`, through which the container could change the host.`,
