@@ -46,8 +46,9 @@ export class HarnessError extends Error {
 
 /** A mistake that only a run can find. Every other run would find it too, so it ends a suite that has no other target. */
 export class Refusal extends HarnessError {
-  constructor(message: string, hint: string) {
-    super({ code: 'bad-usage', message, hint });
+  /** @param code with `bad-input`, the results of the earlier runs are kept */
+  constructor(message: string, hint: string, code: 'bad-usage' | 'bad-input' = 'bad-usage') {
+    super({ code, message, hint });
   }
 }
 

@@ -1,5 +1,5 @@
 /** The limits on what a user's files and servers may hand to pitchpole. `docs/reference/limits.md` states them. */
-import { HarnessError } from './errors.ts';
+import { Refusal } from './errors.ts';
 
 /** Of YAML, JSON and EDN. Their parsers and validators recurse. */
 export const maxDepth = 200;
@@ -7,12 +7,12 @@ export const maxDepth = 200;
 /** Of the body of one HTTP response that is read as a whole, after decompression. */
 export const maxAnswerBytes = 64 * 2 ** 20;
 
-export const answerTooLarge = (): HarnessError =>
-  new HarnessError({
-    code: 'bad-input',
-    message: `The service sent an HTTP response of more than ${maxAnswerBytes / 2 ** 20} MiB, which is the limit.`,
-    hint: 'Ask for less at a time. If the response is a stream, get it with `send`, and read its `body` in parts.',
-  });
+export const answerTooLarge = (): Refusal =>
+  new Refusal(
+    `The service sent an HTTP response of more than ${maxAnswerBytes / 2 ** 20} MiB, which is the limit.`,
+    'Ask for less at a time. If the response is a stream, get it with `send`, and read its `body` in parts.',
+    'bad-input',
+  );
 
 /** The values that all aliases of a YAML file may stand for together. */
 const maxExpandedValues = 1_000_000;
