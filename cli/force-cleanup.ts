@@ -3,7 +3,7 @@
  * removes whatever remains after this process exits.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { connectEngine, type Engine } from '../harness/worlds/docker/engine/engine.ts';
+import { connectEngine, type Engine, requireEngine } from '../harness/worlds/docker/engine/engine.ts';
 import { owner } from '../harness/worlds/docker/engine/owner.ts';
 import { findRunResources, removeAll } from '../harness/worlds/docker/engine/sweep.ts';
 
@@ -24,7 +24,7 @@ async function removeOurs(): Promise<void> {
 async function reachableEngine(): Promise<Engine | undefined> {
   try {
     const engine = connectEngine();
-    await engine.ping();
+    await requireEngine(engine);
     return engine;
   } catch {
     return undefined;

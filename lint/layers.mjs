@@ -45,7 +45,11 @@ const layers = [
     ],
   },
   // The image of a Linux program comes from the engine.
-  { files: ['harness/worlds/sim/services/linux'], folders: ['core', 'programs', 'docker'], packages: ['node:*'] },
+  {
+    files: ['harness/worlds/sim/services/linux'],
+    folders: ['core', 'common', 'programs', 'docker'],
+    packages: ['node:*'],
+  },
   { files: ['harness/worlds/common'], folders: ['core'], packages: ['node:*'] },
   {
     files: ['harness/worlds/docker'],

@@ -258,8 +258,8 @@ async function simulate(config: Original['config']): Promise<Original> {
 }
 
 async function refuseLinuxPrograms({ target, settings }: RunConfig): Promise<void> {
-  const { planOf } = await import('../../harness/worlds/sim/services/plan.ts');
-  const plans = planOf(target, settings, Object.keys(target.roles(target.defaultNodes)));
+  const { plansOf } = await import('../../harness/worlds/sim/services/world.ts');
+  const plans = await plansOf({ target, variant: settings, roles: target.roles(target.defaultNodes) });
   if (Object.values(plans).every(({ kind }) => kind !== 'linux')) return;
   throw new HarnessError({
     code: 'no-match',

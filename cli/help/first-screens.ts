@@ -46,7 +46,6 @@ Options:
   --scenario <name>    Run only this scenario
   --seeds <count>      Run each scenario with this many seeds
   --budget <time>      Limit each scenario, or all tests of an application
-  --build              Build the images of the Compose file first
   --last-failed        Re-run only the failures of the last run
   --reporter <name>    Report as list, line, json, junit, html or github
   --config <file>      Use this config file (default: pitchpole.config.ts)

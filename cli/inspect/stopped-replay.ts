@@ -64,10 +64,11 @@ export async function openStoppedReplay(context: Context, what: string, flags: L
   const { nodes } = origin;
   const [chosen] = onImage([origin], settings.image, { nodes }) as [SelectedPattern];
   const { target } = chosen;
-  const { planOf } = await import('../../harness/worlds/sim/services/plan.ts');
-  const wanted = nodesAmong(planOf(target, header.variant, header.nodes), flags.node, what);
   const moment = momentIn(stored, flags.at, () => violationIn(stored, registry));
   await prepareServices(context, { chosen: [chosen], nodes, recorded: header });
+  const { plansOf } = await import('../../harness/worlds/sim/services/world.ts');
+  const plans = await plansOf({ target, variant: header.variant, roles: target.roles(header.nodes.length) });
+  const wanted = nodesAmong(plans, flags.node, what);
 
   function differencesIn({ soFar }: StoppedRun): string[] {
     const known = differences(header, soFar.header);

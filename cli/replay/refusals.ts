@@ -3,7 +3,7 @@
 import type { Context } from '../../controller/context.ts';
 import type { Project, SelectedPattern } from '../../controller/lookup.ts';
 import { overridesOf, type ResolvedSettings } from '../../controller/options/options.ts';
-import { refuseInapplicable, testSubject, warnOfIgnored, worldSubject } from '../../controller/options/refuse.ts';
+import { refuseInapplicable, testSubject, warnOfIgnored } from '../../controller/options/refuse.ts';
 import { refuseUnknownSettings } from '../../controller/options/set.ts';
 import { refuseNemeses, refuseWorkload } from '../../controller/options/validate-options.ts';
 import type { WorldKind } from '../../harness/core/model/types.ts';
@@ -19,7 +19,6 @@ export function refuseOptions(
   const { settings } = resolved;
   // A replay accepts the flags of the load for every kind of test.
   refuseInapplicable([testSubject(chosen, world)], resolved, ['image', 'allowSuiteFailure']);
-  refuseInapplicable([worldSubject(world)], resolved, ['build']);
   warnOfIgnored(context, [testSubject(chosen, world, settings)], resolved);
   refuseUnknownSettings(chosen.target, overridesOf(settings).set);
   refuseNemeses(settings, project);

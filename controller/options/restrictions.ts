@@ -111,10 +111,10 @@ export const restrictions: readonly Restriction[] = [
   },
   {
     settings: ['build'],
-    notFor: ['sim', 'process'],
+    notFor: ['process'],
     refusesFlag: 'all',
-    problem: () => 'is for containers only: this run rebuilds no images',
-    hint: 'Remove it, or add `-w docker`. For a simulated Linux program, run `docker compose build` first.',
+    problem: () => 'is for a Compose file only: this run builds no images',
+    hint: 'Remove it.',
   },
   {
     settings: ['allowAddress'],

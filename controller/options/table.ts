@@ -231,7 +231,7 @@ const containers = inGroup('Containers', {
     read: read.wholeNumber(1, 10_000),
     fallback: 1,
   }),
-  build: toggle('--build', 'Build the images of a Compose file first, even if they exist'),
+  build: toggle('--build', 'Build the images of a Compose file first, as every run does'),
   offline: toggle('--offline', 'Never pull images or fetch remote Compose files'),
   allowAddress: optional({
     flags: '--allow-address <address>',

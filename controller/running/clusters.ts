@@ -46,9 +46,9 @@ export async function openClusters(
   project: Project,
   keep: boolean,
   progress: (text: string) => void,
-  settings: Partial<Pick<Settings, 'build' | 'allowAddress'>> = {},
+  settings: Partial<Pick<Settings, 'allowAddress'>> = {},
 ): Promise<Clusters> {
-  const { build = project.config.build === true, allowAddress = project.config.allowAddress ?? [] } = settings;
+  const { allowAddress = project.config.allowAddress ?? [] } = settings;
   const allowed = [allowAddress].flat().map((address) => parseAllowedAddress(address));
   const engine = connectEngine();
   const { version, apiVersion } = await requireEngine(engine);
@@ -75,7 +75,7 @@ export async function openClusters(
     if (!isSystem(run.target)) return {};
     const fromFiles = Object.values(settingsOf(run)).map(({ resolvedWith = {} }) => resolvedWith);
     const variables = provenanceOf(run.target.name, project, mergeVariables(fromFiles));
-    return { images: await usedImages(run, { engine, progress }, build), ...variables };
+    return { images: await usedImages(run, { engine, progress }), ...variables };
   };
   const createWorld: WorldFactory = async (options) => {
     const { pattern, images, variables, secrets, unrecorded } = options.recorder.header;

@@ -157,6 +157,9 @@ export function defineService(
       stubs,
       ...defined({ helpers, image, programs, changes, clientProgram, holdsOutput: application?.suite && true }),
       ...status,
+      survivesPowerLoss: [service, ...contracts.map(({ promises }) => promises)].some(
+        ({ survives }) => survives === 'power-loss',
+      ),
     },
     async prepare(connection: Connection, running: string) {
       if (module !== undefined) await checkExports(connection, module);

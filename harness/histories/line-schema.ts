@@ -146,6 +146,7 @@ const schemas: Readonly<Record<HistoryLine['t'], LineSchema>> = {
     facts: optional(record),
     stalls: optional(oneOf(true)),
     boundaries: optional(oneOf(true)),
+    standIns: optional(record),
     release: optional(string),
     revision: optional(count),
   }),

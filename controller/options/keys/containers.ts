@@ -78,11 +78,13 @@ const sharedVolumes = shapeOf<NonNullable<SystemContainer['volumesFrom']>[number
 const container = shapeOf<SystemContainer>({
   image: 0,
   pull: 0,
+  pullAfter: 0,
   platform: 0,
   build: imageBuild,
   command: 0,
   entrypoint: 0,
   environment: 0,
+  unsetVariables: 0,
   hostname: 0,
   aliases: 0,
   ports: 0,

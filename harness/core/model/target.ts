@@ -212,6 +212,8 @@ export interface System {
   helpers?(nodes: readonly NodeId[], variant: VariantSettings): Readonly<Record<string, SystemContainer>>;
   /** `defineService` sets this from a `clientProgram` with a `container`. */
   readonly clientProgram?: ClientContainer;
+  /** The service promises to survive a power loss, so the simulator runs its database servers from their images if it can. */
+  readonly survivesPowerLoss?: boolean;
   /** What the simulator runs in place of a container, by service name. Default: what the container's settings imply. */
   programs?(variant: VariantSettings): Readonly<Record<string, ServiceProgram>>;
   /**

@@ -401,6 +401,8 @@ export interface Provenance extends RecordedVariables {
   readonly images?: readonly UsedImage[];
   /** Set if the simulator ran Linux programs. A mount's `name` is its path in the container, and its `id` a digest of its files. */
   readonly linux?: { readonly mounts: readonly UsedImage[]; readonly cpuFeatures: string };
+  /** What the simulator ran in place of an image that may hold another version, by node. */
+  readonly standIns?: Readonly<Record<NodeId, string>>;
   /** The command after `--`, for a shell and without its secrets. It is only ever shown. */
   readonly suite?: string;
 }

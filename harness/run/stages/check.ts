@@ -13,6 +13,7 @@ import {
   excludingMalfunction,
   firstMalfunction,
 } from '../../core/faults/malfunction.ts';
+import { withStandIns } from '../../core/faults/stand-ins.ts';
 import { whyNoTraffic } from '../../core/faults/traffic.ts';
 import { faultPairsOf } from '../../core/matrix/fault-coverage.ts';
 import { isApplication } from '../../core/measure/application.ts';
@@ -99,6 +100,16 @@ export function check(
   };
 }
 
+/** Each adds to the verdicts what the history says of the run's circumstances. */
+const additions = [
+  withStandIns,
+  withForcedStops,
+  withBlockedConnections,
+  withUnknownHosts,
+  withSubstitutions,
+  withCaveats,
+];
+
 /** Runs the checkers and the signal. A checker that throws is inconclusive, but a mistake in an invariant is an error. */
 function checkHistory(
   history: History,
@@ -128,13 +139,7 @@ function checkHistory(
   const placed = scenario.steps?.hasEpisodes ? withEpisodes(verdicts, history, () => readLogLines(logs)) : verdicts;
   const all = scenario.checkCoverage === true ? withCoverage(placed, history) : placed;
   return {
-    verdicts: withCaveats(
-      withSubstitutions(
-        withUnknownHosts(withBlockedConnections(withForcedStops(all, history), history), history),
-        history,
-      ),
-      history,
-    ),
+    verdicts: additions.reduce((sum, add) => add(sum, history), all),
     anomalies: [...names].sort(),
     ...defined({ signal }),
   };

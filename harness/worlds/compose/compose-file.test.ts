@@ -58,6 +58,7 @@ volumes: { state: {} }
     restart: { on: 'failure', maxAttempts: 3 },
     stopSignal: 'SIGINT',
     stopTimeout: 90e9,
+    unsetVariables: ['PITCHPOLE_TEST_UNSET'],
     hostname: 'one',
     aliases: ['shop-store-1', 'one'],
     init: true,

@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { defineService } from '../../assembly/define-service.ts';
 import { createRecorder } from '../../core/history/history.ts';
@@ -21,6 +21,7 @@ import { connectEngine, runLabel } from '../docker/engine/engine.ts';
 import { buildImages } from '../docker/images/compose-build.ts';
 import { baseImage } from '../docker/images/images.ts';
 import { createDockerWorld } from '../docker/world.ts';
+import { onPath } from '../sim/native/on-path.ts';
 import { type ComposeOptions, composeFile } from './compose-file.ts';
 import { hasCompose, testEnvironment } from './resolve/testing/fixtures.ts';
 
@@ -171,6 +172,7 @@ services:
   db:
     <<: *app
     hostname: primary
+    environment: [LANG]
     init: true
     tty: true
     stop_signal: SIGUSR2
@@ -181,6 +183,8 @@ secrets: { token: { environment: TOKEN } }
 volumes: { words: {}, wal: {}, tables: {} }
 `);
   writeFileSync(join(folder, '.env'), 'TOKEN=sesame\n');
+  vi.stubEnv('LANG', undefined);
+  onTestFinished(() => void vi.unstubAllEnvs());
   const { world, sh, injectAndHeal } = await start(folder, ['api', 'db']);
   try {
     expect(world.cluster.nodes).toEqual(['api-1', 'api-2', 'db']);
@@ -196,6 +200,7 @@ volumes: { words: {}, wal: {}, tables: {} }
 
     expect(await sh('db', 'hostname; cat /proc/1/comm')).toMatch(/^primary\n.*init/);
     expect(await sh('db', 'cd /run/secrets; stat -c "%u %a" token; cat token')).toBe('7 400\nsesame');
+    expect([await sh('api', 'printenv LANG'), await sh('db', 'printenv LANG')]).toEqual(['C.UTF-8', '']);
     expect(await sh('db', 'touch /words/new')).toContain('Read-only');
     expect(await injectAndHeal('stop', 'db')).toContain('code 42');
     await expect(world.cluster.inject({ kind: 'wipe', nodes: ['db'] })).rejects.toThrow('/wal, /tables');
@@ -338,28 +343,52 @@ services:
   await vi.waitFor(() => expect(eventsOf('worker')).toEqual(['started', 'crashed']), 30_000);
 });
 
-test.skipIf(!hasCompose('the build through Compose'))('an image is built if it is missing, or on request', async () => {
-  vi.stubEnv('PITCHPOLE_COMPOSE', testEnvironment().PITCHPOLE_COMPOSE);
-  const folder = project('services: { api: { build: . } }');
-  const built = engine.getImage(`${basename(folder).toLowerCase()}-api`);
+async function expectPresentSources(): Promise<void> {
+  const name = `pitchpole-test/built-${process.pid}`;
+  const build = '{ context: ., args: { MARK: "a b" } }';
+  const folder = project(
+    `services: { api: { image: ${name}, pull_policy: always, build: ${build} }, worker: { image: ${name} } }`,
+  );
+  const built = engine.getImage(name);
   const ids = new Set<string>();
   onTestFinished(async () => {
     vi.unstubAllEnvs();
     for (const id of ids) await engine.getImage(id).remove();
   });
-  const build = async (dockerfile: string, rebuild: boolean): Promise<string | undefined> => {
+  const versionAfter = async (dockerfile: string, connection = connectEngine()): Promise<string | undefined> => {
     writeFileSync(join(folder, 'Dockerfile'), dockerfile);
-    const setting = composeFile(join(folder, 'compose.yaml')).container('api', [], {});
-    await buildImages([setting], { engine: connectEngine(), offline: true }, rebuild);
+    const { container } = composeFile(join(folder, 'compose.yaml'));
+    const [api, worker] = [container('api', [], {}), container('worker', [], {})];
+    expect(api.pull, 'a published image must not replace the build').toBeUndefined();
+    await buildImages([worker, api], { engine: connection, offline: true }, [worker]);
     const { Id, Config } = await built.inspect();
     ids.add(Id);
     return Config.Labels.version;
   };
-  await expect(build('ARG TAG=1\nFROM registry.invalid/base:$TAG', false)).rejects.toThrow(
+  await expect(versionAfter('ARG TAG=1\nFROM registry.invalid/base:$TAG')).rejects.toThrow(
     'download `registry.invalid/base:1`',
   );
-  await expect(build(`FROM ${image}\nCOPY absent.txt /`, false)).rejects.toThrow('absent.txt');
-  expect(await build(`FROM ${image} AS base\nFROM base\nLABEL version=1`, false)).toBe('1');
-  expect(await build(`FROM ${image}\nLABEL version=2`, false)).toBe('1');
-  expect(await build(`FROM ${image}\nLABEL version=2`, true)).toBe('2');
+  await expect(versionAfter(`FROM ${image}\nCOPY absent.txt /`)).rejects.toThrow('absent.txt');
+  const ofCommand = connectEngine();
+  expect(await versionAfter(`FROM ${image} AS base\nFROM base\nLABEL version=1`, ofCommand)).toBe('1');
+  const changed = `FROM ${image}\nARG MARK\nLABEL version=2-$MARK`;
+  expect(await versionAfter(changed, ofCommand), 'all runs of a command use one image').toBe('1');
+  expect(await versionAfter(changed)).toBe('2-a b');
+}
+
+test.skipIf(!hasCompose('the build through Compose'))('each command builds an image from its present sources', () => {
+  vi.stubEnv('PITCHPOLE_COMPOSE', testEnvironment().PITCHPOLE_COMPOSE);
+  return expectPresentSources();
+});
+
+test('without Compose, it does so with `docker build`, unless that would leave out a key', async () => {
+  const [docker = ''] = onPath('docker');
+  const bin = project('');
+  writeFileSync(join(bin, 'docker'), `#!/bin/sh\n[ "$1" != compose ] && exec '${docker}' "$@"`, { mode: 0o755 });
+  vi.stubEnv('PATH', bin);
+  vi.stubEnv('PITCHPOLE_COMPOSE', 'built-in');
+  await expectPresentSources();
+  const folder = project('services: { api: { build: { context: ., network: host } } }');
+  const api = composeFile(join(folder, 'compose.yaml')).container('api', [], {});
+  await expect(buildImages([api], { engine, offline: true })).rejects.toThrow('has `build.network`');
 });

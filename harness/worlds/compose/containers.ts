@@ -1,5 +1,6 @@
 /** Turns the services of a Compose project into containers, one for each replica. */
 
+import { seconds } from '../../core/model/define.ts';
 import type {
   HealthCheck,
   Hook,
@@ -87,6 +88,7 @@ export function deploymentOf(project: Project, options: DeploymentOptions): Depl
           volumesFrom: volumesFromOf(service, services, options),
           notices: notices.length === 0 ? undefined : notices,
         }),
+        ...pullPolicyOf(name, service, project),
         ...processOf(service),
         ...storageOf(id, service, options.dataFolders[name], context),
         ...dependenciesOf(service, services),
@@ -124,12 +126,35 @@ function nodeNames(name: string, { deploy, scale }: Service): string[] {
   return count === 1 ? [name] : Array.from({ length: count }, (_, index) => `${name}-${index + 1}`);
 }
 
+const secondsPer = { w: 604_800, d: 86_400, h: 3600, m: 60, s: 1 };
+const namedPeriods: Readonly<Record<string, string>> = { daily: 'every_1d', weekly: 'every_1w' };
+
+function pullPolicyOf(name: string, service: Service, project: Project): Pick<SystemContainer, 'pull' | 'pullAfter'> {
+  const { pull_policy: policy = '' } = service;
+  const image = imageOf(name, service, project);
+  const isBuilt = Object.entries(project.services).some(
+    ([other, one]) => one.build && imageOf(other, one, project) === image,
+  );
+  // A published image must not replace the one of the present sources.
+  if (isBuilt && policy === 'always') return {};
+  if (policy === 'always' || policy === 'never') return { pull: policy };
+  const [, period] = /^every_(.+)/.exec(namedPeriods[policy] ?? policy) ?? [];
+  if (period === undefined || isBuilt) return {};
+  const parts = [...period.matchAll(/(\d+)([wdhms])/g)];
+  return {
+    pullAfter: parts.reduce(
+      (sum, [, count, unit]) => sum + seconds(Number(count) * secondsPer[unit as keyof typeof secondsPer]),
+      0,
+    ),
+  };
+}
+
 function processOf(service: Service): Partial<SystemContainer> {
   const limits = service.deploy?.resources?.limits;
   return {
     environment: withValues(service.environment),
     ...defined({
-      pull: (['always', 'never'] as const).find((policy) => policy === service.pull_policy),
+      unsetVariables: withoutValues(service.environment),
       platform: service.platform,
       command: service.command ?? undefined,
       entrypoint: service.entrypoint ?? undefined,
@@ -154,6 +179,11 @@ function processOf(service: Service): Partial<SystemContainer> {
 
 const withValues = (variables: Service['environment'] = {}): Record<string, string> =>
   Object.fromEntries(Object.entries(variables).flatMap(([name, value]) => (value === null ? [] : [[name, value]])));
+
+function withoutValues(variables: Service['environment'] = {}): string[] | undefined {
+  const names = Object.keys(variables).filter((name) => variables[name] === null);
+  return names.length === 0 ? undefined : names;
+}
 
 const hooksOf = (hooks: Service['post_start']): Hook[] | undefined =>
   hooks?.map(({ command, environment, user, working_dir: workingFolder }) => ({
@@ -184,16 +214,26 @@ function runtimeOptionsOf(service: Service): RuntimeOptions | undefined {
   return keys.length === 0 ? undefined : Object.fromEntries(keys.map((key) => [key, values[key]]));
 }
 
+/** These keys of `build` do not change what an image does. */
+const keysWithoutEffect = /^(cache_from|cache_to|labels|tags|provenance|sbom|x-.*)$/;
+
 function buildOf(name: string, service: Service, project: Project, options: DeploymentOptions): ImageBuild | undefined {
-  const { context, dockerfile, dockerfile_inline: inline, target, args, pull: pulls = false } = service.build ?? {};
+  const {
+    context,
+    dockerfile,
+    dockerfile_inline: inline,
+    target,
+    args,
+    pull: pulls = false,
+    ...others
+  } = service.build ?? {};
   if (context === undefined) return undefined;
-  // A name that Compose has made up must not be looked for in a registry.
-  const when = service.pull_policy === 'build' ? 'always' : service.image === undefined ? 'missing' : 'unavailable';
+  const otherKeys = Object.keys(others).filter((key) => !keysWithoutEffect.test(key));
   return {
     context,
     args: withValues(args),
     ...defined({ dockerfile, inline, target }),
-    compose: { service: name, image: imageOf(name, service, project), ...options.invocation(), when, pulls },
+    compose: { service: name, image: imageOf(name, service, project), ...options.invocation(), otherKeys, pulls },
   };
 }
 

@@ -169,7 +169,7 @@ function expected(name: string, project: Json) {
       service.tty,
     ],
     environment: Object.entries(service.environment ?? {})
-      .flatMap(([key, value]) => (value === null ? [] : [`${key}=${value}`]))
+      .map(([key, value]) => (value === null ? key : `${key}=${value}`))
       .sort(),
     hostname: service.hostname,
     names: expect.arrayContaining([

@@ -197,7 +197,7 @@ const service = section({
   tty: flag,
   stdin_open: flag,
   build: z
-    .object({
+    .looseObject({
       context: text,
       dockerfile: text,
       dockerfile_inline: text,

@@ -104,7 +104,7 @@ describe.skipIf(isMissing.linux)('a stored failure of a Linux program', () => {
 });
 
 function pitchpole(command: string, file: string, { kind }: StoredSearch, ...flags: string[]): ReturnType<typeof run> {
-  const variables = { PITCHPOLE_OFFLINE: '1', PITCHPOLE_EMPTY_ROOT: 'pitchpole-test/absent' };
+  const variables = { PITCHPOLE_OFFLINE: '1', PITCHPOLE_EMPTY_ROOT: 'pitchpole-test/absent,postgres:15' };
   return run([command, file, '--config', `${kind}.config.ts`, '--json', ...flags], folder, variables);
 }
 

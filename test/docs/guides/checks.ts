@@ -366,7 +366,7 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     { command: 'npx pitchpole run shop/none', ...passes('shop/none') },
     { command: 'BUG=idempotency npx pitchpole run shop/actions-none', ...doubleCharge },
     {
-      command: 'BUG=idempotency npx pitchpole run --build',
+      command: 'BUG=idempotency npx pitchpole run',
       narrow: 'shop/actions-kill',
       ...passes('shop/actions-kill'),
     },
@@ -407,6 +407,6 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     { command: 'npx pitchpole run stale-read.steps.yaml -w sim --seeds 50', shows: /\b0 of 50 trials failed/ },
     { command: 'npx pitchpole run kv/generated -w sim --search 1m', shows: /kv\/generated +PASS/ },
     { command: 'npx pitchpole run kv --list', shows: /leader-in-minority +4 s/ },
-    { command: 'npx pitchpole run kv --build', shows: /^5 PASS, 2 SKIPPED/m },
+    { command: 'npx pitchpole run kv', shows: /^5 PASS, 2 SKIPPED/m },
   ],
 };

@@ -41,7 +41,7 @@ test('the guide finds the double charge, and passes once it is fixed', { timeout
     else outputs.set(text, (await shell(text, { folder, exitCode: text === findsTheBug ? 1 : 0 })).stdout);
   }
   expect(outputs.get(findsTheBug)).toContain('Duplicate effect');
-  const last = outputs.get('BUG=idempotency npx pitchpole run --build');
+  const last = outputs.get('BUG=idempotency npx pitchpole run');
   expect(last).toMatch(/shop\/actions-partition +PASS \(no violation\)/);
   expect(last).not.toContain('INCONCLUSIVE');
 });

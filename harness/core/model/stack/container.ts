@@ -10,6 +10,8 @@ export interface SystemContainer {
   readonly image: string;
   /** When to pull the image. Default: if the engine does not have it. */
   readonly pull?: 'always' | 'never';
+  /** Also pull it if the engine's copy was pulled more than this many nanoseconds ago. Default: no limit. */
+  readonly pullAfter?: number;
   /** The platform of the image, such as `linux/amd64`. Default: the engine's. */
   readonly platform?: string;
   /** What the image is built from. The simulator finds the program there. `composeFile` sets this. */
@@ -17,6 +19,8 @@ export interface SystemContainer {
   readonly command?: readonly string[];
   readonly entrypoint?: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
+  /** Variables of the image that the container does not get, as with a name without a value in Compose's `environment`. */
+  readonly unsetVariables?: readonly string[];
   /** The container's own host name. Default: the name of the node. */
   readonly hostname?: string;
   /** More names by which the other containers reach it. A name that several containers share resolves to all of them. */
@@ -127,8 +131,8 @@ interface ComposeBuild {
   readonly command: readonly string[];
   /** The working directory of the command. */
   readonly folder: string;
-  /** `unavailable`: if the image is missing and cannot be pulled. */
-  readonly when: 'always' | 'missing' | 'unavailable';
+  /** The keys of `build` that only Compose can apply, such as `secrets`. */
+  readonly otherKeys: readonly string[];
   /** The build pulls its base images even if the engine has them. */
   readonly pulls: boolean;
 }

@@ -19,7 +19,7 @@ export interface ServiceProgram {
   readonly addons?: readonly string[];
   /**
    * Compose keys and system calls that cannot be simulated and that the program works without, such as `cpus` or `inotify_init1`.
-   * Also the absolute paths of files and folders outside the `dataFolder` that hold no data, such as a cache.
+   * With `image`, this machine's Node.js, PostgreSQL or Redis runs whatever version the image names. Also the absolute paths of files and folders outside the `dataFolder` that hold no data, such as a cache.
    */
   readonly ignore?: readonly string[];
   /** Without containers: the TCP ports that it listens on. Clients use the first. Default: none, or the server's standard port. */

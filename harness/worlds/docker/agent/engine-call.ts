@@ -1,8 +1,22 @@
 /** A minimal client for the engine's unix socket. The agent only looks up process ids and removes resources. */
 import { request } from 'node:http';
+import { type ApiRange, chooseApi } from './api-version.ts';
 import type { EngineCall } from './removal.ts';
 
-export const socketCaller =
+export function socketCaller(socketPath: string): EngineCall {
+  const call = unversionedCaller(socketPath);
+  let apiVersion: string | undefined;
+  return async (method, path) => {
+    if (apiVersion === undefined) {
+      const answer = await call('GET', '/version');
+      if (answer.status !== 200) return answer;
+      apiVersion = chooseApi(answer.body as ApiRange);
+    }
+    return call(method, `/v${apiVersion}${path}`);
+  };
+}
+
+const unversionedCaller =
   (socketPath: string): EngineCall =>
   (method, path) =>
     new Promise((resolve, reject) => {

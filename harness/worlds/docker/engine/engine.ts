@@ -8,6 +8,7 @@ import { once } from 'node:events';
 import { release } from 'node:os';
 import Docker from 'dockerode';
 import { HarnessError } from '#harness/core/util/errors';
+import { chooseApi } from '../agent/api-version.ts';
 import { reason } from '../agent/tool-errors.ts';
 import { engineOptions, requireLocalEngine } from './endpoint.ts';
 
@@ -36,15 +37,17 @@ export const composeLabels = {
 export const connectEngine = (): Engine => new Docker(engineOptions(process.env));
 
 /**
- * Returns the engine's name and version.
+ * Returns the engine's name and version, and the version of its API that all later calls use.
  * @throws HarnessError if the engine is unreachable or not local
  */
 export async function requireEngine(engine: Engine): Promise<{ name: string; version: string; apiVersion: string }> {
   await requireLocalEngine(engine);
   try {
-    const { Version, ApiVersion, Components } = await engine.version();
+    const { Version, Components, ...range } = await engine.version();
+    const apiVersion = chooseApi(range);
+    Object.assign(engine.modem, { version: `v${apiVersion}` });
     const name = Components?.some(({ Name }) => Name.startsWith('Podman')) ? 'Podman' : 'Docker';
-    return { name, version: Version, apiVersion: ApiVersion };
+    return { name, version: Version, apiVersion };
   } catch (cause) {
     throw new HarnessError({
       code: 'missing',
@@ -54,9 +57,6 @@ export async function requireEngine(engine: Engine): Promise<{ name: string; ver
     });
   }
 }
-
-export const hasApi = (apiVersion: string, least: string): boolean =>
-  apiVersion.localeCompare(least, 'en', { numeric: true }) >= 0;
 
 /** The socket's path on the engine's host, for containers that mount it. */
 export async function engineSocket(engine: Engine, kernel = release()): Promise<string> {

@@ -1,72 +1,64 @@
-/** Builds the images of a Compose project when `docker compose up` would, by calling Compose. */
-import { isAbsolute } from 'node:path';
+/** Builds the images of a Compose project from their present sources, as `docker compose up --build` does. */
+import { isAbsolute, resolve } from 'node:path';
 import { execa } from 'execa';
 import type { ImageBuild, SystemContainer } from '#harness/core/model/stack/container';
 import { createSecrets } from '#harness/core/secrets/secrets';
+import { defined } from '#harness/core/util/defined';
 import { HarnessError } from '#harness/core/util/errors';
 import { learnVariables } from '#harness/core/util/secrets';
 import { shellWord } from '#harness/core/util/shell';
 import { learnContainer } from '../../common/container-secrets.ts';
 import { baseImagesOf } from '../../common/dockerfile.ts';
-import type { Engine } from '../engine/engine.ts';
-import { type ImageOptions, imageExists, isOffline, pull } from './pull.ts';
+import { provideOnce } from './once.ts';
+import { type ImageOptions, imageExists, isOffline } from './pull.ts';
 
 type ComposeBuild = NonNullable<ImageBuild['compose']>;
 
-/** An image is built at most once for each connection, so that all runs of a suite use the same one. */
-const builds = new WeakMap<Engine, Map<string, Promise<void>>>();
+interface Builder {
+  readonly setting: SystemContainer;
+  readonly build: ImageBuild;
+  readonly compose: ComposeBuild;
+}
 
 const shownLines = 12;
 const shownColumns = 300;
 
 /**
- * @param rebuild also build the images that the engine has, like `docker compose up --build`
+ * @param stack all containers, of which some may build the images that the others need
+ * @param users those whose images are needed
  * @throws HarnessError if a build is impossible or fails
  */
 export async function buildImages(
-  settings: readonly SystemContainer[],
+  stack: readonly SystemContainer[],
   options: ImageOptions,
-  rebuild = false,
+  users = stack,
 ): Promise<void> {
-  const started = builds.get(options.engine) ?? new Map<string, Promise<void>>();
-  builds.set(options.engine, started);
-  for (const setting of inBuildOrder(settings)) {
-    const { build, build: { compose } = {} } = setting;
-    if (build === undefined || compose === undefined || !settings.some(({ image }) => image === compose.image))
-      continue;
-    const provide = async (): Promise<void> => {
-      if (!rebuild && (await isAvailable(compose, setting, options))) {
-        options.progress?.(
-          `using the existing image ${compose.image} (after a change, rebuild it or, with \`-w docker\`, add \`--build\`)`,
-        );
-        return;
-      }
+  for (const builder of inBuildOrder(stack, users)) {
+    const { build, compose } = builder;
+    await provideOnce(options.engine, compose.image, JSON.stringify(build), async () => {
       if (isOffline(options)) await refuseDownloads(build, compose, options);
-      await runCompose(setting, compose, options);
-    };
-    if (!started.has(compose.image)) started.set(compose.image, provide());
-    await started.get(compose.image);
+      await runBuild(builder, options);
+    });
   }
 }
 
 /** One service's Dockerfile may start from the image of another. */
-function inBuildOrder(settings: readonly SystemContainer[]): SystemContainer[] {
-  const seen = new Set<SystemContainer>();
-  const withBases = (setting: SystemContainer): SystemContainer[] => {
-    if (setting.build === undefined || seen.has(setting)) return [];
-    seen.add(setting);
-    const bases = baseImagesOf(setting.build).map(withoutLatest);
-    return [...settings.filter(({ image }) => bases.includes(withoutLatest(image))).flatMap(withBases), setting];
+function inBuildOrder(stack: readonly SystemContainer[], users: readonly SystemContainer[]): Builder[] {
+  const builders = stack.flatMap((setting): Builder[] => {
+    const { build } = setting;
+    return build?.compose === undefined ? [] : [{ setting, build, compose: build.compose }];
+  });
+  const seen = new Set<string>();
+  const buildersOf = (image: string): Builder[] => {
+    const builder = builders.find(({ compose }) => withoutLatest(compose.image) === withoutLatest(image));
+    if (builder === undefined || seen.has(builder.compose.image)) return [];
+    seen.add(builder.compose.image);
+    return [...baseImagesOf(builder.build).flatMap(buildersOf), builder];
   };
-  return settings.flatMap(withBases);
+  return users.flatMap(({ image }) => buildersOf(image));
 }
 
 const withoutLatest = (image: string): string => image.replace(/:latest$/, '');
-
-async function isAvailable({ image, when }: ComposeBuild, setting: SystemContainer, options: ImageOptions) {
-  if (when === 'unavailable') return (await pull(image, options, setting)) === undefined;
-  return when === 'missing' && imageExists(options.engine, image, setting.platform);
-}
 
 /** Compose has no flag that forbids a build to pull. */
 async function refuseDownloads(build: ImageBuild, { image, pulls }: ComposeBuild, { engine }: ImageOptions) {
@@ -76,25 +68,20 @@ async function refuseDownloads(build: ImageBuild, { image, pulls }: ComposeBuild
   throw new HarnessError({
     code: 'missing',
     message: `Building the image \`${image}\` would download ${needed.join(', ')}, and pitchpole is offline.`,
-    hint: 'Build it with `docker compose build`, or run without --offline and PITCHPOLE_OFFLINE.',
+    hint: 'Run without --offline and PITCHPOLE_OFFLINE, or load what it needs. To test an existing image, leave out its `build`.',
   });
 }
 
-async function runCompose(setting: SystemContainer, compose: ComposeBuild, { engine, progress }: ImageOptions) {
-  const { service, image, command, folder } = compose;
-  const [program, ...flags] = command;
-  if (program === undefined) {
-    throw new HarnessError({
-      code: 'missing',
-      message: `The image \`${image}\` of \`${service}\` cannot be built, because Docker Compose is not installed.`,
-      hint: `Install Docker Compose 2.20 or later, or run \`docker build -t ${image} .\` in the folder of its Dockerfile, and leave out any --build.`,
-    });
-  }
-  progress?.(`building ${image} with Docker Compose`);
-  const words = [...flags, 'build', service];
+async function runBuild(builder: Builder, { engine, progress }: ImageOptions): Promise<void> {
+  const { setting, build, compose } = builder;
+  const { image, folder } = compose;
+  const [program, ...words] = commandOf(builder);
+  progress?.(`building ${image}`);
   const { failed, all, signal, exitCode, shortMessage } = await execa(program, words, {
     cwd: folder,
-    stdin: 'ignore',
+    // An attestation has the time of the build, which would give an unchanged image a new ID.
+    env: { BUILDX_NO_DEFAULT_ATTESTATIONS: '1' },
+    input: build.inline ?? '',
     all: true,
     reject: false,
   });
@@ -113,9 +100,38 @@ async function runCompose(setting: SystemContainer, compose: ComposeBuild, { eng
   throw new HarnessError({
     code: 'missing',
     message: [
-      `Docker Compose did not build the image \`${image}\`:`,
+      `The build of the image \`${image}\` failed:`,
       ...lines.map((line) => secrets.mask(line).slice(0, shownColumns)),
     ].join('\n  '),
-    hint: `See the whole output with \`${[program, ...words].map(shellWord).join(' ')}\`.`,
+    hint: `See the whole output with \`${[program, ...words.map(withoutValue)].map(shellWord).join(' ')}\`.`,
   });
 }
+
+/** Without Compose, `docker build` does the same for a plain `build` section. */
+function commandOf({ setting, build, compose }: Builder): [string, ...string[]] {
+  const { service, image, pulls, otherKeys } = compose;
+  const [program, ...flags] = compose.command;
+  if (program !== undefined) return [program, ...flags, 'build', service];
+  if (otherKeys.length > 0) {
+    throw new HarnessError({
+      code: 'missing',
+      message: `The image \`${image}\` cannot be built without Docker Compose, because \`${service}\` has \`build.${otherKeys[0]}\`.`,
+      hint: 'Install Docker Compose 2.20 or later. To test an existing image, leave out its `build`.',
+    });
+  }
+  const { context, dockerfile, inline, target, args = {} } = build;
+  const file = dockerfile !== undefined && isAbsolute(context) ? resolve(context, dockerfile) : dockerfile;
+  const values = defined({ tag: image, file: inline === undefined ? file : '-', target, platform: setting.platform });
+  return [
+    'docker',
+    'build',
+    '--force-rm',
+    ...(pulls ? ['--pull'] : []),
+    ...Object.entries(values).map(([name, value]) => `--${name}=${value}`),
+    ...Object.entries(args).map(([name, value]) => `--build-arg=${name}=${value}`),
+    context,
+  ];
+}
+
+/** The value of a build argument may be a secret. */
+const withoutValue = (word: string): string => word.replace(/^(--build-arg=[^=]*)=.*/s, '$1');

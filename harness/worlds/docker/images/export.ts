@@ -3,11 +3,11 @@ import { randomBytes } from 'node:crypto';
 import type { ImageInspectInfo } from 'dockerode';
 import type { SystemContainer } from '#harness/core/model/stack/container';
 import type { System } from '#harness/core/model/target';
-import { connectEngine, ignoreIfGone, ownerLabel, requireEngine, runLabel } from '../engine/engine.ts';
+import { connectEngine, type Engine, ignoreIfGone, ownerLabel, requireEngine, runLabel } from '../engine/engine.ts';
 import { owner } from '../engine/owner.ts';
 import { sweep } from '../engine/sweep.ts';
 import { buildImages } from './compose-build.ts';
-import type { ImageOptions } from './pull.ts';
+import { type ImageOptions, inspectImage } from './pull.ts';
 import { resolveImage } from './resolve.ts';
 
 export interface ExportableImage {
@@ -16,12 +16,18 @@ export interface ExportableImage {
   exportTo(read: (archive: NodeJS.ReadableStream) => Promise<void>): Promise<void>;
 }
 
-export type ImageRequest = Omit<ImageOptions, 'engine'>;
+export interface ImageRequest extends Omit<ImageOptions, 'engine'> {
+  /** All containers of the service, of which another may build the image or its base. */
+  readonly stack?: readonly SystemContainer[];
+}
+
+/** A service keeps its connection, so that its images are built and pulled only once. */
+const engines = new WeakMap<System, Engine>();
 
 const sweepLimitMs = 3000;
 
 /**
- * Builds or pulls the container's image if necessary.
+ * Builds the container's image, or pulls it if necessary.
  *
  * @throws HarnessError `missing` without an engine or without the image
  */
@@ -30,11 +36,12 @@ export async function openImage(
   container: SystemContainer,
   request: ImageRequest,
 ): Promise<ExportableImage> {
-  const engine = connectEngine();
+  const engine = (system && engines.get(system)) ?? connectEngine();
+  if (system !== undefined) engines.set(system, engine);
   await requireEngine(engine);
-  await buildImages([container], { ...request, engine });
+  await buildImages([container, ...(request.stack ?? [])], { ...request, engine }, [container]);
   const { reference } = await resolveImage(system, container.image, { ...request, engine }, container);
-  const details = await engine.getImage(reference).inspect();
+  const details = await inspectImage(engine, reference, container.platform);
   return {
     details,
     async exportTo(read) {

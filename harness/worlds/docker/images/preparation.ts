@@ -9,7 +9,7 @@ import { sweep } from '../engine/sweep.ts';
 import { completeAllMounts } from '../storage/volumes-from.ts';
 import { buildImages } from './compose-build.ts';
 import { baseImage, targetImage } from './images.ts';
-import type { ImageOptions } from './pull.ts';
+import { type ImageOptions, inspectImage } from './pull.ts';
 import { resolveImage } from './resolve.ts';
 
 export interface Preparation {
@@ -67,7 +67,7 @@ export async function prepare(
     const reference =
       references.get(setting.image) ?? (await resolveImage(system, setting.image, images, setting)).reference;
     references.set(setting.image, reference);
-    const { Config } = await engine.getImage(reference).inspect();
+    const { Config } = await inspectImage(engine, reference, setting.platform);
     imageVolumes.set(id, Object.keys(Config.Volumes ?? {}));
   }
   const settings = completeAllMounts(given, imageVolumes);

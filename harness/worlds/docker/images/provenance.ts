@@ -11,7 +11,7 @@ import { defined } from '#harness/core/util/defined';
 import { HarnessError } from '#harness/core/util/errors';
 import { completeMounts } from '../storage/mounts.ts';
 import { buildImages } from './compose-build.ts';
-import type { ImageOptions } from './pull.ts';
+import { type ImageOptions, inspectImage } from './pull.ts';
 import { resolveImage } from './resolve.ts';
 
 export type PlannedRun = Pick<WorldOptions, 'target' | 'variant' | 'roles'> & Pick<HistoryHeader, 'schedule'>;
@@ -45,10 +45,9 @@ function laterSettings(
 /**
  * Builds or pulls every image of the run, including those of upgrades, so that a mistake in one stops the run before it starts.
  *
- * @param rebuild see `buildImages`
  * @throws HarnessError if an image is missing or an upgrade names an unknown service
  */
-export async function usedImages(run: PlannedRun, options: ImageOptions, rebuild = false): Promise<UsedImage[]> {
+export async function usedImages(run: PlannedRun, options: ImageOptions): Promise<UsedImage[]> {
   const { target, roles, schedule } = run;
   if (!isSystem(target)) return [];
   const settings = Object.entries(settingsOf(run));
@@ -57,11 +56,7 @@ export async function usedImages(run: PlannedRun, options: ImageOptions, rebuild
     .filter(({ nemesis }) => nemesis === 'upgrade')
     .flatMap((fault) => [...(upgradePlan(fault.options, nodes, roles)?.values() ?? [])]);
   const later = laterSettings(target.system.changes, Object.fromEntries(settings), Object.keys(roles));
-  await buildImages(
-    settings.map(([, setting]) => setting),
-    options,
-    rebuild,
-  );
+  await buildImages([...settings.map(([, setting]) => setting), ...later], options);
   const images: UsedImage[] = [];
   for (const name of new Set([
     ...settings.map(([, { image }]) => image),
@@ -76,7 +71,7 @@ export async function usedImages(run: PlannedRun, options: ImageOptions, rebuild
         throw new HarnessError({ code: 'bad-usage', message: error.message, hint: error.hint });
       },
     );
-    const { Id: id } = await options.engine.getImage(reference).inspect();
+    const { Id: id } = await inspectImage(options.engine, reference, users[0]?.[1].platform);
     images.push({ name, id, containers: users.map(([container]) => container).sort(), ...defined({ origin }) });
   }
   return images;

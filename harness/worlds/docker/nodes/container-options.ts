@@ -5,7 +5,8 @@ import { type RuntimeOptions, refusedValues } from '#harness/core/model/stack/ru
 import type { NodeId } from '#harness/core/model/types';
 import { defined } from '#harness/core/util/defined';
 import { HarnessError } from '#harness/core/util/errors';
-import { composeLabels, hasApi, partLabel, reasonOf } from '../engine/engine.ts';
+import { hasApi } from '../agent/api-version.ts';
+import { composeLabels, partLabel, reasonOf } from '../engine/engine.ts';
 import type { ResourceLimits } from '../engine/resources.ts';
 import type { Bind } from '../storage/volumes.ts';
 import type { OutsideAccess } from '../stubs/outside.ts';
@@ -57,7 +58,11 @@ export function containerOptions(
       // Before API 1.44, the engine reads it here instead of in the endpoint. From 1.52, it refuses it here.
       MacAddress: MacAddress === undefined || hasApi(apiVersion, '1.44') ? undefined : MacAddress,
     }),
-    Env: Object.entries(setting.environment ?? {}).map(([name, value]) => `${name}=${value}`),
+    // A name without `=` removes the image's variable.
+    Env: [
+      ...(setting.unsetVariables ?? []).filter((name) => setting.environment?.[name] === undefined),
+      ...Object.entries(setting.environment ?? {}).map(([name, value]) => `${name}=${value}`),
+    ],
     Labels: { ...labels, ...composeLabelsOf(setting, run), [partLabel]: id },
     ExposedPorts: byPort(() => ({})),
     Healthcheck: healthCheckOf(setting),

@@ -114,5 +114,7 @@ function bindsAfter(binds: readonly Bind[], first: SystemContainer, { mounts = [
 /** It includes the variables of the image. */
 async function environmentOf(container: Docker.Container): Promise<Record<string, string>> {
   const { Config } = await container.inspect();
-  return Object.fromEntries((Config.Env ?? []).map((line) => line.split(/=(.*)/s)));
+  return Object.fromEntries(
+    (Config.Env ?? []).filter((line) => line.includes('=')).map((line) => line.split(/=(.*)/s)),
+  );
 }

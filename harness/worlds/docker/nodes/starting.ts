@@ -70,6 +70,6 @@ function executableError({ id, setting, redact }: ContainerNode, cause: unknown)
   const problem = /not found|no such file/i.test(reason) ? 'was not found' : 'is not executable';
   return new Refusal(
     `${id} cannot start, because \`${redact(name)}\` ${problem} in its image \`${setting.image}\`.`,
-    'Check its `command`, its `entrypoint` and its mounts. If the image is out of date, add `--build`.',
+    'Check its `command`, its `entrypoint` and its mounts.',
   );
 }

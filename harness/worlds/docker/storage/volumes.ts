@@ -7,8 +7,8 @@ import type Docker from 'dockerode';
 import type { Mount, SystemContainer } from '#harness/core/model/stack/container';
 import type { NodeId } from '#harness/core/model/types';
 import { HarnessError } from '#harness/core/util/errors';
+import { hasApi } from '../agent/api-version.ts';
 import type { AgentLink } from '../agent-link.ts';
-import { hasApi } from '../engine/engine.ts';
 import { type Copier, copiedFile, copyInto, measure, type Size, type Source } from './copies.ts';
 import { hostPath, kindOf } from './mounts.ts';
 

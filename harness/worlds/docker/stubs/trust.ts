@@ -34,7 +34,7 @@ export async function createTrusting(
   const container = await engine.createContainer({
     ...options,
     Env: [
-      ...(options.Env ?? []).filter((line) => !variables.some((name) => line.startsWith(`${name}=`))),
+      ...(options.Env ?? []).filter((line) => !variables.some((name) => line.split('=')[0] === name)),
       ...variables.map((name) => `${name}=${own.includes(name) ? `${folder}/${name}.pem` : authorityFile}`),
     ],
     // A volume takes files even if the root file system is read-only.

@@ -5,7 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 export interface RecordedRequest {
+  /** Without the version of the API. */
   readonly path: string;
+  readonly apiVersion: string | undefined;
   readonly headers: IncomingHttpHeaders;
 }
 
@@ -24,8 +26,8 @@ export async function mockEngine(
   const socketPath = join(folder, 'engine.sock');
   const requests: RecordedRequest[] = [];
   const server = createServer((request, response) => {
-    const { url = '', headers } = request;
-    requests.push({ path: url, headers });
+    const [, apiVersion, url = ''] = /^(?:\/v([\d.]+))?(.*)/.exec(request.url ?? '') ?? [];
+    requests.push({ path: url, apiVersion, headers: request.headers });
     const known = Object.keys(answers).find((path) => url.startsWith(path));
     const [status, body] = answers[known ?? ''] ?? [404, { message: `no answer for ${url}` }];
     // An answer before the end of an upload would break the client's pipe.

@@ -82,7 +82,7 @@ export function versionDifferences(binary: ServerBinary, product: ServerBinary['
   return [`${binary.product} ${binary.version} from this machine runs instead of ${wanted}.`];
 }
 
-function majorOf(tag: string | undefined): number | undefined {
+export function majorOf(tag: string | undefined): number | undefined {
   const digits = /^\d+/.exec(tag ?? '')?.[0];
   return digits === undefined ? undefined : Number(digits);
 }

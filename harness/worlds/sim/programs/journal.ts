@@ -31,10 +31,12 @@ export interface Journal {
 /** Not a valid host name, so no service can have it. */
 export const clientsId = '(clients)';
 
+/** @param hashesClientBytes if not, only their number counts */
 export const createJournal = (
   scheduler: Scheduler,
   fingerprint: Fingerprint,
   listener: ((event: SimEvent) => void) | undefined,
+  hashesClientBytes: boolean,
 ): Journal => ({
   note(code, { id, index }, what) {
     fingerprint.fold(code, scheduler.now, index, 0, checksumText(what));
@@ -45,8 +47,7 @@ export const createJournal = (
     listener?.({ at: scheduler.now, node: id, what: 'a timer fired' });
   },
   received({ id, index }, from, port, bytes) {
-    // A driver's requests may hold counters that it keeps from run to run, so only their length counts.
-    const isHashed = id !== clientsId && from.id !== clientsId;
+    const isHashed = hashesClientBytes || (id !== clientsId && from.id !== clientsId);
     const content = isHashed ? checksumBytes(bytes) : bytes.length;
     fingerprint.fold(eventCode.deliver, scheduler.now, index, (port << 8) | from.index, content);
     listener?.({

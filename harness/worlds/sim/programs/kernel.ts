@@ -17,8 +17,11 @@ export interface KernelOptions extends SimOptions {
   readonly seed: number;
   /** Receives every hashed event, to find the first that differs between two runs. It slows the run down. */
   readonly onEvent?: ((event: SimEvent) => void) | undefined;
-  /** The machines have addresses from a private range, as containers do. Default: false. */
-  readonly hasPrivateAddresses?: boolean;
+  /**
+   * The machines then have addresses from a private range, as containers do. The hash has the results of the operations in place
+   * of the clients' bytes, because a driver such as MongoDB's numbers its requests with a counter that outlives a run. Default: false.
+   */
+  readonly runsLinuxPrograms?: boolean;
 }
 
 export interface HostSettings {
@@ -60,14 +63,14 @@ export function createKernel(options: KernelOptions, maxHosts: number): Kernel {
     scheduler,
     random,
     { ...networkDefaults, ...options.network },
-    options.hasPrivateAddresses,
+    options.runsLinuxPrograms,
   );
   const kernel: Kernel = {
     scheduler,
     loop,
     internet,
     fingerprint,
-    journal: createJournal(scheduler, fingerprint, options.onEvent),
+    journal: createJournal(scheduler, fingerprint, options.onEvent, options.runsLinuxPrograms !== true),
     random,
     lineListeners: new Set(),
     fork,

@@ -138,7 +138,7 @@ export async function createProgramWorld(
     },
     hash() {
       const { operations } = recorder.soFar();
-      for (; hashed < operations.length; hashed++)
+      for (; options.runsLinuxPrograms && hashed < operations.length; hashed++)
         kernel.journal.completed(clients.host, hashed, JSON.stringify(operations[hashed]?.completion));
       return kernel.fingerprint.hex();
     },

@@ -6,6 +6,7 @@ import { defined } from '#harness/core/util/defined';
 import { HarnessError } from '#harness/core/util/errors';
 import { repositoryOf } from '#harness/core/util/image-choice';
 import { type BuildStage, readDockerfile } from '../../common/dockerfile.ts';
+import { commandIn, environmentIn } from '../../common/image-defaults.ts';
 import { missingSources } from '../node/fs/build.ts';
 import { isHostFile, isOnHost } from '../node/fs/host.ts';
 import { type ImageOptions, imageOf } from '../node/fs/image.ts';
@@ -27,6 +28,8 @@ export interface NodePlan {
   /** See `Machine.substitute`. */
   readonly substitutions: readonly string[];
   readonly stopSignal: string | undefined;
+  /** The image of Node.js that the container runs or is built from, if it has one. */
+  readonly image: string | undefined;
 }
 
 /** What a container starts. */
@@ -65,6 +68,7 @@ export function nodePlanOf(service: string, container: SystemContainer, program:
       ...(stage === undefined || program.entry !== undefined ? [] : gapsOf(stage)),
     ],
     stopSignal: container.stopSignal ?? stage?.stopSignal,
+    image: [stage?.base ?? container.image].find(isNodeImage),
   };
 }
 
@@ -111,12 +115,12 @@ const isPlainLinux = (image: string): boolean => /(?:^|\/)(?:alpine|debian|ubunt
 const commandsOf = (steps: Steps): NodeCommand[] => steps.flatMap((step) => ('run' in step ? step.run : []));
 
 function startOf(service: string, container: SystemContainer, stage: BuildStage | undefined): Start {
-  const { build, entrypoint, command, image: imageName } = container;
+  const { build, image: imageName } = container;
   const workingFolder = container.workingFolder ?? stage?.workingFolder ?? '/';
   const layout = { workingFolder, ...defined({ build }), ...mountsOf(container) };
   const root = rootOf(layout);
   const image = imageOf({ ...layout, root });
-  const env = { ...stage?.environment, ...container.environment };
+  const env = environmentIn(container, stage?.environment);
   const place = {
     files: filesOfImage(image),
     list: (path: string) => image.list(path),
@@ -125,8 +129,7 @@ function startOf(service: string, container: SystemContainer, stage: BuildStage 
     folders: [],
     depth: 0,
   };
-  // As in Docker, another entry point cancels the image's command.
-  const words = [...(entrypoint ?? stage?.entrypoint ?? []), ...(command ?? (entrypoint ? [] : stage?.command) ?? [])];
+  const words = commandIn(container, stage ?? {});
   const isOfNode = isNodeImage(stage?.base ?? imageName);
   const settings = { ...layout, root };
   try {

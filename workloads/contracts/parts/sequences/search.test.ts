@@ -39,6 +39,9 @@ async function search(answer: (moves: string, sequence: number) => string | fals
   const controls = {
     now,
     cluster: { world: 'docker' },
+    clientNodes: ['n1'],
+    inject: async () => ({ async heal() {} }),
+    tryInject: async () => ({ async heal() {} }),
     soFar: recorder.soFar,
     duration: seconds(10),
     random: createRandom(1),
@@ -111,8 +114,8 @@ test('a timing failure that recurs only once is inconclusive', async () => {
 });
 
 test('gives up if the host was too slow for most sequences', async () => {
-  // A round has 8 sequences, and 6 repetitions follow it.
-  const { proof } = await search((_, sequence) => sequence % 14 < 8 && 'late');
+  // A round has 8 sequences, and each is repeated twice.
+  const { proof } = await search((_, sequence) => sequence % 24 < 8 && 'late');
   expect(proof).toMatch(/use a quieter host/);
 });
 

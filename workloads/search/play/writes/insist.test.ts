@@ -7,6 +7,7 @@ import { insistOnWrite } from './insist.ts';
 
 /** A group that has had faults since its start, and serves only once its connections have been reset. */
 function silentGroup(time: number): RoundState {
+  const healedAt = time;
   let isReset = false;
   const writeAt = () => [Promise.resolve({ completion: { type: isReset ? 'ok' : 'info' } })];
   const search = {
@@ -16,7 +17,7 @@ function silentGroup(time: number): RoundState {
       replicas: { servesWithin: seconds(4), provesOutageAfter: seconds(75), writeAt },
     },
     leaders: { among() {} },
-    soFar: () => historyOf({ faults: [fault('partition', ['n1'], 0, 1000)] }),
+    soFar: () => historyOf({ faults: [fault('partition', ['n1'], 0, healedAt / 1e6)] }),
     now: () => time,
     note() {},
     async sleep(duration: number) {

@@ -8,13 +8,7 @@ import {
   type SystemContainer,
 } from '#harness/core/model/stack/container';
 import type { System } from '#harness/core/model/target';
-import {
-  emptyRootId,
-  emptyRootVariable,
-  type NodeId,
-  type Provenance,
-  type UsedImage,
-} from '#harness/core/model/types';
+import { emptyRootId, type NodeId, type Provenance, type UsedImage } from '#harness/core/model/types';
 import { defined } from '#harness/core/util/defined';
 import { errorMessage, HarnessError } from '#harness/core/util/errors';
 import type { ImageRequest } from '#harness/worlds/docker/images/export';
@@ -96,11 +90,20 @@ export async function prepareLinux(
     provenance: {
       images,
       linux: { mounts, cpuFeatures },
-      ...(absent.length > 0 && { variables: { [emptyRootVariable]: absent.map(({ name }) => name).join(',') } }),
     },
     notices,
     deploy: (id, ofRun) => deploy(id, prepared, ofRun),
   };
+}
+
+/** Undefined if the simulator can run the container from its image. @throws HarnessError if this machine runs no Linux programs */
+export async function whyNoImage(
+  system: System | undefined,
+  { container }: LinuxPlan,
+  request: ImageRequest,
+): Promise<HarnessError | undefined> {
+  await openHost();
+  return (await rootOf(system, container, request)).whyEmpty;
 }
 
 /** `n1`, or `n1 after upgrade` */

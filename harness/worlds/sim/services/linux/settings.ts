@@ -1,5 +1,6 @@
 /** Completes the settings of a container with those of its image, by Docker's rules. */
 import type { SystemContainer } from '#harness/core/model/stack/container';
+import { commandIn, environmentIn } from '#harness/worlds/common/image-defaults';
 import { readEntry } from '../../linux/image/layer.ts';
 import { Mounted } from '../../linux/image/mounted.ts';
 import type { LayerMount, LinuxOptions } from '../../linux/options.ts';
@@ -14,12 +15,8 @@ export function linuxOptionsOf(
   image: ImageConfig,
   mounts: readonly LayerMount[],
 ): LinuxOptions {
-  const { entrypoint, hostname, dataFolder } = container;
-  // Another entry point cancels the image's command.
-  const command = [
-    entrypoint ?? image.Entrypoint ?? [],
-    container.command ?? (entrypoint ? [] : image.Cmd) ?? [],
-  ].flat();
+  const { hostname, dataFolder } = container;
+  const command = commandIn(container, { entrypoint: [image.Entrypoint ?? []].flat(), command: image.Cmd ?? [] });
   if (command.length === 0)
     throw refusal(`The image \`${container.image}\` has no command.`, 'Give the container a `command`.');
   const { home, ...user } = userOf(container.user || image.User || '0', new Mounted(mounts));
@@ -27,7 +24,7 @@ export function linuxOptionsOf(
   return {
     ...user,
     command,
-    environment: { PATH: defaultPath, HOME: home, ...Object.fromEntries(variables), ...container.environment },
+    environment: { PATH: defaultPath, HOME: home, ...environmentIn(container, Object.fromEntries(variables)) },
     workingFolder: container.workingFolder || image.WorkingDir || '/',
     healthCheck: healthCheckOf(container, image),
     hostname,
