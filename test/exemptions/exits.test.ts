@@ -6,6 +6,7 @@ import { describeExit, type ExitDetails, signatureOf } from '../../harness/core/
 import { crashesIn } from '../../harness/core/measure/deaths.ts';
 import type { Fault, NodeEvent } from '../../harness/core/model/types.ts';
 import { crashVerdicts } from '../../harness/run/crashes.ts';
+import { exitEventOf } from '../../harness/worlds/common/exit-event.ts';
 import { RecentOutput } from '../../harness/worlds/common/last-output.ts';
 import { cluster, hook, killOfAll, play, quiet, roundOf, runOf, storeWith } from '../search/store.fixture.ts';
 
@@ -329,4 +330,30 @@ it('an exit long after a fault fails a test under load, and says why and what to
   expect(crashVerdicts(history, { acceptedCrashes: [] }).map(({ summary }) => summary)).toEqual([
     expect.stringMatching(/Error: lost\. No recent fault had disturbed .* If that is normal, add `accept/),
   ]);
+});
+
+it.each([
+  [
+    'main.(*Log).append',
+    `panic: runtime error: nil\n\ngoroutine 7 [running]:\npanic({0x1, 0x2})\n\t/go/panic.go:7\nmain.(*Log).append(0x0, {0x1})${'\nmain.idle()'.repeat(50)}`,
+  ],
+  [
+    'Log.append',
+    'TypeError: x\n    at Buffer.from (node:buffer:1:1)\n    at async Log.append (file:///app/log.js:9:1)\n    at main (/app/main.js:1:1)',
+  ],
+  ['put', 'Traceback:\n  File "a.py", line 1, in main\n  File "a.py", line 9, in put\n    index[key]\nKeyError: 7'],
+  [
+    'db.Log.append',
+    'Exception in thread "main" java.lang.NullPointerException\n\tat java.base/java.util.Objects.requireNonNull(Objects.java:1)\n\tat db.Log.append(Log.java:9)',
+  ],
+  [undefined, 'Error: lost'],
+])('a crash in %s is told from one with the same message elsewhere', (name, text) => {
+  const output = new RecentOutput();
+  for (const line of text.split('\n')) output.add(line, 0);
+  const signatureIn = (crashFunction: string | undefined) =>
+    signatureOf(
+      exitEventOf({ code: 1, lastOutput: output.summary(), crashFunction, restarts: false, isStartingUp: false }),
+    );
+  expect(output.crashFunction()).toBe(name);
+  expect(signatureIn(name)).not.toBe(signatureIn('other'));
 });

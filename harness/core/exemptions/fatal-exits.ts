@@ -16,6 +16,8 @@ export type ExitDetails = {
   readonly talksTo?: readonly NodeId[];
   /** The event's name is an error that ended the program, and not one that it had only logged. */
   readonly isUncaught?: true;
+  /** The innermost function in the stack trace of that error. */
+  readonly function?: string;
   /** The name of the process that died, if that was not the node's main process. */
   readonly process?: string;
 };
@@ -130,7 +132,7 @@ export function identityOfCrash(signature: string): { id: string; signature: str
 export const isCrash = ({ name, id }: Pick<Anomaly, 'name' | 'id'>): boolean =>
   name === 'node-crashed' || id?.startsWith(crashPrefix) === true;
 
-/** The explanation without times, addresses and IDs. A place in the source stays. */
+/** The explanation without times, addresses and IDs. A place in the source stays, and the function is added. */
 function causeOf(exit: Exit): string {
   const { name = '' } = exit;
   const signal = fatalSignalOf(exit);
@@ -140,8 +142,6 @@ function causeOf(exit: Exit): string {
   // That line may be what a supervisor has said about an earlier worker.
   if (process !== undefined && signal !== 'SIGABRT') return `${signal} ${process}`;
   const isPlace = (word: string): boolean => /\.[a-z]+:\d+/.test(word);
-  return name
-    .split(/\s+/)
-    .map((word) => (isPlace(word) || !/\d/.test(word) ? word : '#'))
-    .join(' ');
+  const words = name.split(/\s+/).map((word) => (isPlace(word) || !/\d/.test(word) ? word : '#'));
+  return [words, detailsOf(exit).function ?? []].flat().join(' ');
 }

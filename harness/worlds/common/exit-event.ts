@@ -15,6 +15,7 @@ interface NodeExit {
   /** See `ExitDetails`. */
   readonly talksTo?: readonly NodeId[];
   readonly isUncaught?: boolean;
+  readonly crashFunction?: string | undefined;
 }
 
 type Recorded = Omit<NodeEvent, 'at' | 'node'>;
@@ -29,10 +30,12 @@ export function exitEventOf({
   isStartingUp,
   talksTo = [],
   isUncaught,
+  crashFunction,
 }: NodeExit): Recorded {
   const data: ExitDetails = {
     ...(restarts ? { restartedAfterCode: code, talksTo } : { exitCode: code }),
     ...(isUncaught && { isUncaught }),
+    ...(crashFunction !== undefined && { function: crashFunction }),
   };
   const exit: Recorded = { kind: 'crashed', name: lastOutput || 'the process exited without output', data };
   return isStartingUp && restarts && !isProgrammingError(exit) ? startUpExit : exit;
@@ -55,8 +58,12 @@ export const defaultStopTimeout = seconds(10);
 export const forcedStop: Recorded = { kind: 'note', name: exemptionNote, data: 'killed-after-grace' };
 
 /** Undefined if the exit can be the effect of a stop signal, or of the kill after its timeout. */
-export function crashWhileStopping(code: number, lastOutput: string): Recorded | undefined {
-  const exit = exitEventOf({ code, lastOutput, restarts: false, isStartingUp: false });
+export function crashWhileStopping(
+  code: number,
+  lastOutput: string,
+  crashFunction: string | undefined,
+): Recorded | undefined {
+  const exit = exitEventOf({ code, lastOutput, crashFunction, restarts: false, isStartingUp: false });
   const signal = fatalSignalOf(exit);
   const isCrash =
     signal === undefined ? code !== 0 && code < 128 && isCrashLine(lastOutput) : crashSignals.includes(signal);

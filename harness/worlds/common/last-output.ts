@@ -5,6 +5,7 @@
 import { isCrashLine, isNamedError } from '../../core/exemptions/fatal-exits.ts';
 import { truncate } from '../../core/measure/format.ts';
 import { withoutColor } from '../../core/util/lines.ts';
+import { functionOfCrash, traceLines } from './crash-function.ts';
 
 /** Enough lines for an error and its stack trace. */
 const recentLineCount = 40;
@@ -21,30 +22,29 @@ const traceLine = /^(\s|$|[}\]]|Node\.js v\d|Stack trace:|#\d+ )/;
 /** The end of a process's output. The announcement of a crash stays, however many lines follow it at once. */
 export class RecentOutput {
   readonly #lines: string[] = [];
-  /** The latest announcement, with the line after it, which may have its message. */
+  /** The latest announcement, with the lines after it, which may have its message and its stack. */
   #crash: { readonly lines: string[]; readonly atMs: number } | undefined;
   /** The last line that is no part of a stack trace. */
   #last = { line: '', atMs: 0 };
-  #explanation: string | undefined;
-
-  /** Sets the summary, if the cause of the exit is known otherwise than from the output. */
-  explainBy(line: string): void {
-    this.#explanation = line;
-  }
 
   add(printed: string, atMs: number): void {
     const line = withoutColor(printed);
     if (!traceLine.test(line)) this.#last = { line, atMs };
     if (this.#lines.push(line) > recentLineCount) this.#lines.shift();
-    if (this.#crash?.lines.length === 1) this.#crash.lines.push(line);
+    if (this.#crash !== undefined && this.#crash.lines.length <= traceLines.after) this.#crash.lines.push(line);
     if (!/^\s/.test(line) && isCrashLine(line)) this.#crash = { lines: [line], atMs };
     else if (this.#crash !== undefined && atMs - this.#crash.atMs > aftermathMs) this.#crash = undefined;
   }
 
   /** The line that best explains an exit. */
   summary(): string {
-    const crash = this.#crash?.lines ?? [];
-    return this.#explanation ?? lastOutputOf([...crash, ...this.#lines]);
+    const crash = this.#crash?.lines.slice(0, 2) ?? [];
+    return lastOutputOf([...crash, ...this.#lines]);
+  }
+
+  /** The function in which the error of the summary arose, if its stack trace says. */
+  crashFunction(): string | undefined {
+    return functionOfCrash([...(this.#crash?.lines ?? []), ...this.#lines], this.summary());
   }
 
   /** Whether the summary is an error after which a process that exited at that time did nothing but print its stack trace. */

@@ -46,7 +46,7 @@ export function processFaults(
 
   const stop = (node: ContainerNode): Promise<Evidence> =>
     stopGracefully(node, (code, wasKilled) => {
-      const event = wasKilled ? forcedStop : crashWhileStopping(code, node.lastOutput());
+      const event = wasKilled ? forcedStop : crashWhileStopping(code, node.lastOutput(), node.crashFunction());
       if (event !== undefined) parts.recorder.event({ at: parts.now(), node: node.id, ...event });
     });
 

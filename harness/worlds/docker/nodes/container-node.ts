@@ -48,6 +48,8 @@ export interface ContainerNode {
   detach(): void;
   /** The log line that best explains the last exit, or an empty string. */
   lastOutput(): string;
+  /** See `RecentOutput.crashFunction`. */
+  readonly crashFunction: Output['crashFunction'];
   /** Leaves the lines so far out of `lastOutput`. */
   forgetOutput(): void;
   readonly awaitMark: Output['awaitMark'];
@@ -65,6 +67,7 @@ export interface Exit {
   readonly code: number;
   readonly lastOutput: string;
   readonly isUncaught: boolean;
+  readonly crashFunction: string | undefined;
   readonly restarts: boolean;
 }
 
@@ -127,14 +130,14 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
   const onUnexpectedExit = async (drained: Promise<unknown>, uptimeMs: number): Promise<number> => {
     const at = process.hrtime.bigint();
     await drained;
-    const isUncaught = output.endsWithError();
+    const trace = { isUncaught: output.endsWithError(), crashFunction: output.crashFunction() };
     const { ExitCode: code, OOMKilled } = await exitStateOf(container);
     const delayMs = parts.isOver() ? undefined : restartDelay(code, uptimeMs);
     // A container that runs out of memory is killed without a chance to log.
     const lastOutput = OOMKilled ? 'killed by the kernel: out of memory' : output.summary();
     const report = (restarts: boolean, text: string): void => {
       if (!restarts) state = 'down';
-      listener.exited(id, setting, { at, code, lastOutput: text, isUncaught, restarts });
+      listener.exited(id, setting, { at, code, lastOutput: text, ...trace, restarts });
     };
     report(delayMs !== undefined, lastOutput);
     // If a fault has taken the node down since the exit, its heal does the restart.
@@ -219,6 +222,7 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
       attachment?.detach();
     },
     lastOutput: () => output.summary() || outputBeforeRestart,
+    crashFunction: output.crashFunction,
     forgetOutput: output.forget,
     awaitMark: output.awaitMark,
     lines: output.count,

@@ -78,7 +78,8 @@ export function createLogCollector(
       noteCounts.set(node, (noteCounts.get(node) ?? 0) + 1);
       recorder.event({ at: clock.fromEngine(BigInt(at)), node, kind: 'note', name, data });
     },
-    exited(node, setting, { at, code, lastOutput, isUncaught, restarts }) {
+    exited(node, setting, { at, ...exit }) {
+      const { code, lastOutput, restarts } = exit;
       if (code === lostContainerCode)
         malfunctions.note(`the engine no longer has the container of ${node}`, clock.sinceBegin(at));
       if (node in helpers) {
@@ -90,7 +91,7 @@ export function createLogCollector(
       // The connections of a container are not watched, so it may talk to any other.
       const others = all.filter((id) => id !== node && id !== clientProgramId);
       const talksTo = target.system?.stubs === undefined ? others : [...others, stubsName];
-      const event = exitEventOf({ code, lastOutput, restarts, talksTo, isUncaught, isStartingUp: clock.now() === 0 });
+      const event = exitEventOf({ ...exit, talksTo, isStartingUp: clock.now() === 0 });
       if (!clock.isOver()) recorder.event({ at: clock.sinceBegin(at), node, ...event });
     },
   };

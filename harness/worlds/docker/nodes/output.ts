@@ -23,6 +23,7 @@ export interface Output {
   summary(): string;
   /** See `RecentOutput.endsWithError`. Call it as soon as the output has ended. */
   endsWithError(): boolean;
+  crashFunction(): string | undefined;
   /** Leaves the lines so far out of the summary. */
   forget(): void;
   /** Resolves when this line has come on both stdout and stderr, and so all before it. The line itself is not logged. */
@@ -48,6 +49,7 @@ export function createOutput(
   return {
     summary: () => last.summary(),
     endsWithError: () => last.endsWithError(performance.now()),
+    crashFunction: () => last.crashFunction(),
     forget() {
       last = new RecentOutput();
     },

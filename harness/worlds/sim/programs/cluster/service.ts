@@ -12,7 +12,7 @@ import type { SelfCheckCollector } from '#harness/core/self-checks/collector';
 import { memoryLimitOf } from '#harness/worlds/common/container-memory';
 import { crashWhileStopping, exitEventOf, forcedStop, processCrashOf } from '#harness/worlds/common/exit-event';
 import { helperExitError, mayFinish } from '#harness/worlds/common/helpers';
-import { lastOutputOf, RecentOutput } from '#harness/worlds/common/last-output';
+import { RecentOutput } from '#harness/worlds/common/last-output';
 import { createRestartPolicy, policyOf } from '#harness/worlds/common/restart-policy';
 import type { StartingNode } from '#harness/worlds/common/start-up/model';
 import type { Tasks } from '#harness/worlds/common/tasks';
@@ -68,7 +68,7 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
     exitCode = code;
     channel?.exited(code);
     // A handler may have logged the error in a form of its own, or not at all.
-    if (error !== undefined) recent.explainBy(headlineOf(error));
+    if (error !== undefined) recent = outputOf(error);
     const delayMs = restartDelayMs(code, (scheduler.now - startedAt) / 1e6);
     const restarts = delayMs !== undefined;
     if (restarts) {
@@ -80,7 +80,7 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
     if (!isHelper) {
       const isUncaught = program.reportsUncaught ? error !== undefined : recent.endsWithError(scheduler.now / 1e6);
       const exit = { code, lastOutput: lastOutput(), restarts, isStartingUp, isUncaught };
-      const event = exitEventOf({ ...exit, talksTo: partners() });
+      const event = exitEventOf({ ...exit, crashFunction: recent.crashFunction(), talksTo: partners() });
       recorder.event({ at: clients.now(), node: id, ...event });
     } else if (!isStartingUp && !restarts && !(code === 0 && mayFinish(settings))) {
       kernel.loop.fail(helperExitError(target.name, id, 'unexpectedly', lastOutput()));
@@ -110,7 +110,7 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
     observer: {
       exited,
       exitedOnRequest(status) {
-        const crash = crashWhileStopping(codeOf(status), lastOutput());
+        const crash = crashWhileStopping(codeOf(status), lastOutput(), recent.crashFunction());
         if (crash !== undefined && !isHelper) recorder.event({ at: clients.now(), node: id, ...crash });
       },
       processCrashed(name, signal) {
@@ -174,9 +174,14 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
   };
 }
 
-/** From what Node.js prints for an uncaught error. */
-const headlineOf = (error: unknown): string =>
-  lastOutputOf((typeof error === 'string' ? error : inspect(error)).split('\n'));
+/** What Node.js prints for an uncaught error. */
+function outputOf(error: unknown): RecentOutput {
+  const output = new RecentOutput();
+  const lines = (typeof error === 'string' ? error : inspect(error)).split('\n');
+  // The frames of a failed system call are those of the simulator.
+  for (const line of 'syscall' in Object(error) ? lines.slice(0, 1) : lines) output.add(line, 0);
+  return output;
+}
 
 /** As a shell or Docker reports it. */
 const codeOf = (status: number | string): number =>
