@@ -37,6 +37,7 @@ const seconds: Readonly<Record<string, number>> = {
   'guides/test-with-a-workload': 110,
 
   patterns: 330,
+  regressions: 1200,
   'presets/consensus': 560,
   'presets/references': 700,
   libraries: 20,
@@ -142,7 +143,6 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/harness/worlds/docker/busy-controller': 30,
   'containers/harness/worlds/docker/controller-death': 90,
   'containers/harness/worlds/docker/faults/crash-traps': 40,
-  'containers/harness/worlds/docker/nodes/network': 30,
   'containers/harness/worlds/sim/lockstep/lockstep': 120,
   'containers/harness/worlds/sim/node/conformance/versions': 150,
   'containers/targets/systems/consul/configuration/configuration': 330,
