@@ -37,6 +37,8 @@ export function piece(name: string, commands: readonly Command[], needs: readonl
 
 export const pitchpole = (...words: Command): Command => ['dist/cli/main.js', ...words];
 
+export const bench = (...words: Command): Command => ['node_modules/tsx/dist/cli.mjs', 'bench/main.ts', ...words];
+
 export function vitest(...words: Command): Command {
   return ['node_modules/vitest/vitest.mjs', 'run', '--config', 'vitest.release.config.ts', ...words];
 }

@@ -1,6 +1,7 @@
 /** What every release must pass. The pieces and their seeds are the same on every day. */
 import { readdirSync } from 'node:fs';
 import {
+  bench,
   flawsFile,
   needsEngine,
   needsEverything,
@@ -22,6 +23,7 @@ export function releasePieces(): Piece[] {
       piece(`all/${stage}`, [['scripts/test.mjs', '--all', stage]], needsEverything),
     ),
     patternsPiece(seed),
+    piece('regressions', [bench('regressions')], [...needsEngine, 'lockstep']),
     libraryFindings(),
     // The simulator proves every flaw. One of each mechanism shows that it also works on containers.
     piece('first-flaws', [vitest(flawsFile, '-t', 'the first flaw')], needsEngine),

@@ -1,6 +1,7 @@
 /** The soak job: searches with new seeds, measurements, and the long variants of what the release suite covers once. */
 import { dirname } from 'node:path';
 import {
+  bench,
   type Command,
   flawsFile,
   needsEngine,
@@ -38,8 +39,6 @@ export function soakPieces(firstSeed: number): Piece[] {
     ...testPieces('soak'),
   ];
 }
-
-const bench = (...words: Command): Command => ['node_modules/tsx/dist/cli.mjs', 'bench/main.ts', ...words];
 
 function simulatorPieces(firstSeed: number): Piece[] {
   const seed = String(firstSeed);

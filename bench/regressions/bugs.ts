@@ -1,0 +1,66 @@
+/** The bugs that the search has found before, and must keep finding. */
+import { build, libraries } from '../planted/build.ts';
+import { readCases } from '../published/case.ts';
+import { install } from '../published/install.ts';
+
+export interface Regression {
+  /** A case of `bench/planted` or `bench/published`. */
+  readonly name: string;
+  /** What the search must do to show the bug. */
+  readonly needs: string;
+  /** The bug is lost if this many trials have not shown it. */
+  readonly trials: number;
+  readonly isSymptom: (anomaly: string) => boolean;
+  /** Builds the server, and returns the folder of its config. */
+  readonly prepare: () => string;
+}
+
+const wrongData = /^(lost-write|stale-read|nonlinearizable|diverged-replicas)$/;
+const outage = /^(unavailable|no-recovery)$/;
+const builtLibraries = new Map<string, string>();
+
+export const regressions: readonly Regression[] = [
+  planted('hashicorp', 'vote-longest-log', 'partitions', 1500, wrongData),
+  planted('hashicorp', 'ack-before-disk', 'a crash of all nodes', 1500, wrongData),
+  planted('hashicorp', 'restore-merges', 'a snapshot, and an audit of each leader', 1500, wrongData),
+  planted('hashicorp', 'config-survives-truncation', 'a change of members in a partition', 1500, outage),
+  planted('hashicorp', 'election-not-retried', 'the loss of a majority', 1500, outage),
+  planted('etcd', 'etcd-03', 'a power cut that tears a write', 1500, wrongData),
+  planted('etcd', 'etcd-05', 'a client that waits at a deposed leader', 1500, wrongData),
+  planted('etcd', 'etcd-07', 'a restart after catching up', 1500, /^(node-crashed|no-recovery)$/),
+  planted('etcd', 'etcd-09', 'a partition of two members', 1500, wrongData),
+  published('raft-failed-handover', 'a handover that fails', 1500),
+  planted('hashicorp', 'truncate-always', 'stalled connections', 1500, wrongData),
+  published('etcd-future-watch', 'a watch, and an absence with many writes', 1500),
+  published('etcd-single-member', 'crash sites', 1500),
+  published('etcd-stalled-leader-leases', 'a disk that hangs', 1500),
+  published('etcd-learner-upgrade', 'a new member, and an upgrade', 1500),
+  published('etcd-paused-read', 'a pause, with delayed messages', 1500),
+  published('nats-damaged-minority', 'damaged files', 1500),
+];
+
+function planted(library: string, name: string, needs: string, trials: number, symptom: RegExp): Regression {
+  function prepare(): string {
+    const project = builtLibraries.get(library) ?? build(named(libraries, library));
+    builtLibraries.set(library, project);
+    return project;
+  }
+  return { name, needs, trials, isSymptom: (anomaly) => symptom.test(anomaly), prepare };
+}
+
+function published(name: string, needs: string, trials: number): Regression {
+  const one = named(readCases(), name);
+  return {
+    name,
+    needs,
+    trials,
+    isSymptom: (anomaly) => one.SYMPTOM?.test(`generated:${anomaly}`) === true,
+    prepare: () => install(one, 'affected').project,
+  };
+}
+
+function named<Item extends { readonly name: string }>(items: readonly Item[], wanted: string): Item {
+  const item = items.find(({ name }) => name === wanted);
+  if (item === undefined) throw new Error(`The regression list names \`${wanted}\`, which does not exist.`);
+  return item;
+}
