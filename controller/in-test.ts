@@ -1,7 +1,7 @@
 /** The implementation of `holds` from `pitchpole/test`: runs tests in this process, and turns their result into an error. */
 
 import type { SuiteResult } from '../harness/core/model/finding.ts';
-import { hasUnacceptedDoubt, untestedBy } from '../harness/core/test/decide.ts';
+import { hasUnacceptedDoubt, leftOutBy } from '../harness/core/test/concerns.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { HarnessError, messageWithHint } from '../harness/core/util/errors.ts';
 import { entriesOf } from '../reports/entries.ts';
@@ -90,7 +90,7 @@ function describeFailures({ findings, interrupted }: SuiteResult, paths: readonl
   if (reasons.length > 0 || interrupted) return reasons.join('\n\n');
   // Only `failOn: 'partial'` fails a suite without any of those.
   const skipped = findings.flatMap(({ pattern }) => pattern.contract?.skipped ?? []);
-  const untested = findings.flatMap(({ tests }) => tests).flatMap(untestedBy);
+  const untested = findings.flatMap(({ tests }) => tests).flatMap(leftOutBy);
   const gaps = [partialText(findings) ?? [], untested, skipped.map(({ name, because }) => `${name} ${because}`)].flat();
   return `The pass is partial: ${gaps.join('; ')}.`;
 }

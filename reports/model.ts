@@ -13,7 +13,7 @@ import {
   type TestResult,
 } from '../harness/core/model/finding.ts';
 import { type Anomaly, abstentionsOf, type CycleStep, measuresOf } from '../harness/core/model/verdict.ts';
-import { isPartialPass } from '../harness/core/test/decide.ts';
+import { applicableTests, isPartialPass } from '../harness/core/test/concerns.ts';
 import { unacceptedIn } from '../harness/core/test/known.ts';
 import { pointTotals } from '../harness/core/test/points.ts';
 import { inVariant } from '../harness/core/test/test.ts';
@@ -32,10 +32,8 @@ export function displayStatus(finding: Finding): DisplayStatus {
   return status === 'held' && skipped.length > 0 ? 'partial' : status;
 }
 
-function worstStatus({ tests }: Finding): DisplayStatus {
-  // A kind of sabotage that does not apply to the workload does not count, unless none applies.
-  const applicable = tests.filter(({ outcome, buggy }) => outcome !== 'INCONCLUSIVE' || buggy?.shown?.sabotaged !== 0);
-  const statuses = (applicable.length > 0 ? applicable : tests).map(testStatus);
+function worstStatus(finding: Finding): DisplayStatus {
+  const statuses = applicableTests(finding).map(testStatus);
   return displayStatuses.find((status) => statuses.includes(status)) ?? 'skipped';
 }
 
@@ -56,6 +54,10 @@ export function testStatus(result: TestResult): DisplayStatus {
       return 'skipped';
   }
 }
+
+/** Each run has passed, so none is worth a replay. */
+export const lacksOnlyWitnesses = ({ outcome, inconclusive, witnesses = [] }: TestResult): boolean =>
+  outcome === 'INCONCLUSIVE' && inconclusive === 0 && witnesses.some(({ seen }) => seen === 0);
 
 export const isSabotage = ({ test }: TestResult): boolean => test.flaw?.sabotage !== undefined;
 
@@ -204,6 +206,7 @@ export function findingReplay(finding: Finding): string | undefined {
   const result = decisiveTest(finding);
   // An error that cannot be traced to a seed has no run to repeat.
   if (result === undefined || (result.outcome === 'ERROR' && result.decisiveRun === undefined)) return undefined;
+  if (lacksOnlyWitnesses(result)) return undefined;
   const seed = result.failure === 'violation' ? shrunkBySteps(result)?.run.seed : undefined;
   return testReplay(finding, result, decisiveVariant(result), seed ?? result.decisiveRun?.seed);
 }

@@ -2,7 +2,7 @@
 
 import { formatCount } from '../harness/core/measure/format.ts';
 import type { Finding } from '../harness/core/model/finding.ts';
-import { decideBesideKnown, isIncomplete } from '../harness/core/test/decide.ts';
+import { decideBesideKnown, isIncomplete } from '../harness/core/test/concerns.ts';
 import { type Sweep, stateTotals, suspicionsOf } from '../harness/core/test/points.ts';
 import { groupsOf } from '../harness/core/util/groups.ts';
 import { plural, sentence, visible } from './text.ts';

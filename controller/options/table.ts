@@ -288,9 +288,9 @@ const output = inGroup('Output', {
   verbose: toggle('--verbose', 'Print a line for every pattern, and the checks that were skipped'),
   failOn: optional({
     flags: '--fail-on <status>',
-    about: 'With `unknown`, exit with code 2 if any result is inconclusive. With `partial`, also if any is partial',
+    about: 'Exit with code 2 if any result is inconclusive (`unknown`), or also if any is partial (`partial`)',
     read: read.choice('unknown', 'partial'),
-    fallbackText: 'only if most runs of a test are inconclusive',
+    fallbackText: 'unknown',
   }),
 });
 

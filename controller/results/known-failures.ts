@@ -4,11 +4,11 @@ import type { KnownFailure } from '../../harness/config.ts';
 import { isCrash } from '../../harness/core/exemptions/fatal-exits.ts';
 import type { Finding, KnownViolation } from '../../harness/core/model/finding.ts';
 import type { Anomaly } from '../../harness/core/model/verdict.ts';
+import { concernsOfFinding } from '../../harness/core/test/concerns.ts';
 import { isKnown } from '../../harness/core/test/known.ts';
 import { isFailure } from '../../harness/core/test/outcome.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
-import { isPartial } from './outcome.ts';
 
 export const currentDay = (): string => new Date().toISOString().slice(0, 10);
 
@@ -60,7 +60,7 @@ function remarkOn(
   const { id } = finding.pattern;
   if (finding.accepted !== undefined || finding.skipped !== undefined) return undefined;
   // A test that has left something out may not have come to the failure.
-  if (finding.outcome === 'PASS' && !isPartial(finding)) {
+  if (finding.outcome === 'PASS' && concernsOfFinding(finding).length === 0) {
     const hasSearched = finding.tests.some(({ test }) => test.scenario.steps?.hasEpisodes);
     return hasSearched
       ? `${id} did not meet its known failure, which may be rare. Replay its history to see whether it is fixed.`

@@ -36,6 +36,7 @@ export const moves = {
   silence: {},
   hook: { name },
   'change-members': { whom: z.enum(['leader', 'another']).optional() },
+  'call-each': {},
   roll: {},
   'hang-disk': {},
   flood: { count: whole(1, 1_000_000) },

@@ -12,7 +12,9 @@ export type Confirmation =
   | { readonly result: 'confirmed'; readonly real: RealTry }
   /** The store crashed at the same moment, but the file system had kept more than the model. */
   | { readonly result: 'refuted' }
-  | { readonly result: 'unknown'; readonly because: string };
+  | { readonly result: 'unknown'; readonly because: string }
+  /** The host lacks a file system on which it may recur. */
+  | { readonly result: 'untried'; readonly because: string };
 
 const attempts: readonly Counting[] = ['in-step', 'all-equal', 'all-equal'];
 
@@ -21,7 +23,7 @@ export async function confirm(run: StoreRun, recording: Recording, state: CrashS
   for (const fileSystem of fileSystems) {
     const own = await confirmOn(fileSystem, run, recording, state).catch(unlessMounted);
     if (own.result === 'confirmed') return own;
-    if (confirmation.result === 'refuted') confirmation = own;
+    if (confirmation.result === 'refuted' || own.result === 'untried') confirmation = own;
   }
   return confirmation;
 }
@@ -45,6 +47,6 @@ async function confirmOn(
 }
 
 function unlessMounted(error: unknown): Confirmation {
-  if (error instanceof NoFileSystem) return { result: 'unknown', because: error.message };
+  if (error instanceof NoFileSystem) return { result: 'untried', because: error.message };
   throw error;
 }

@@ -42,10 +42,11 @@ export class Observations {
   failedHooks(): Concern[] {
     return [...this.#hooks].flatMap(([action, { count, errors }]): Concern[] => {
       if (errors.length === 0) return [];
+      const kind = this.hasNeverSucceeded(action) ? 'failed-hook' : 'not-tried';
       const outcome = this.hasNeverSucceeded(action)
         ? 'never succeeded'
         : `failed in ${formatCount(errors.length)} of ${counted(count, 'call')}`;
-      return [{ kind: 'failed-hook', because: `The hook \`${action}\` ${outcome} (${errors[0]})` }];
+      return [{ kind, because: `The hook \`${action}\` ${outcome} (${errors[0]})` }];
     });
   }
 }

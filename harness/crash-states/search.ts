@@ -6,7 +6,7 @@ import { skipped, type Tried } from '../applications/points/run.ts';
 import { counted } from '../core/measure/format.ts';
 import type { Nanos } from '../core/model/types.ts';
 import type { Anomaly } from '../core/model/verdict.ts';
-import { type Concern, concernsOf } from '../core/test/decide.ts';
+import type { Concern } from '../core/test/decide.ts';
 import { isKnown } from '../core/test/known.ts';
 import { type PointResult, suspicionNote } from '../core/test/points.ts';
 import { asserted, lastItem } from '../core/util/asserted.ts';
@@ -33,6 +33,8 @@ interface Remark {
   /** The name of its anomaly. */
   readonly name: string;
   readonly cause?: string;
+  /** The suspicion could not be tried on a real file system, so nothing speaks against it. */
+  readonly isUntried?: boolean;
 }
 
 /** An anomaly of a try, or of any run that followed up on it. */
@@ -155,7 +157,9 @@ export class DiskSearch {
       .map(({ point, because }) => ({ point, because }));
     const fileOperations = trace.operations.filter(({ kind }) => kind !== 'send').length;
     return {
-      concerns: concernsOf('suspicion', suspicions.map(suspicionNote)),
+      concerns: remarks
+        .filter(({ kind }) => kind === 'suspicion')
+        .map((remark) => ({ kind: remark.isUntried ? 'no-evidence' : 'suspicion', because: suspicionNote(remark) })),
       account: [
         `Recorded ${counted(history.operations.length, 'operation')} with ${counted(fileOperations, 'file operation')}.`,
         ...(this.#unrepeated > 0
@@ -215,6 +219,7 @@ export class DiskSearch {
         point,
         cause,
         name,
+        isUntried: confirmation.result === 'untried',
         because: `${because} It is not confirmed, because ${confirmation.because}.`,
       });
     return passed;

@@ -41,6 +41,7 @@ const move = variants<Move['do']>('do', {
   silence: {},
   hook: { name: string },
   'change-members': { whom: optional(oneOf('leader', 'another')) },
+  'call-each': {},
   roll: {},
   'hang-disk': {},
   flood: { count },

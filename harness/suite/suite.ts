@@ -127,7 +127,10 @@ function resultOfJob(job: Job, runs: TestRuns, { world, repeat = 1, shard }: Sui
   const { searched, verified, paired, error, interrupted, buggy, shown } = runs;
   const evidence = { searched, verified, interrupted, ...defined({ paired: paired && withoutFiles(paired), error }) };
   const claims = claimsOf(job.pattern, buggy, paired ?? shown);
-  const result = resultOf({ ...runs, ...defined({ claims }) }, { ...job, world, repeated: repeat > 1 });
+  const result = resultOf(
+    { ...runs, ...defined({ claims }) },
+    { ...job, world, repeated: repeat > 1, isShard: shard !== undefined },
+  );
   return shard === undefined ? result : { ...result, evidence };
 }
 

@@ -4,7 +4,7 @@ import { formatCount, formatDuration } from '../../harness/core/measure/format.t
 import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
 import { worstValues } from '../../harness/core/nights/measurements.ts';
 import type { FailureChange, MeasurementTrend, NightlyChanges } from '../../harness/core/nights/model.ts';
-import { hasUnacceptedDoubt } from '../../harness/core/test/decide.ts';
+import { hasUnacceptedDoubt } from '../../harness/core/test/concerns.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import { type Entry, entryName } from '../entries.ts';

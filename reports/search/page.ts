@@ -12,8 +12,7 @@ import {
 } from '../../harness/core/model/finding.ts';
 import type { History } from '../../harness/core/model/types.ts';
 import type { Anomaly } from '../../harness/core/model/verdict.ts';
-import { concernsOfSearch } from '../../harness/core/search/trials.ts';
-import { decide, untestedBy } from '../../harness/core/test/decide.ts';
+import { leftOutBy } from '../../harness/core/test/concerns.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import { shrinkageOf, type ViolationEntry, violationsOf } from '../entries.ts';
@@ -83,7 +82,7 @@ export function searchPage(finding: Finding, suite: SuiteResult, folder?: string
     // Telling all of them would let the page grow with the search.
     ...undecided.map((run) => undecidedCase(run, context, violations.length === 0 && run === undecided[0])),
   ];
-  const gaps = search === undefined ? untestedBy(result) : decide(concernsOfSearch(search)).gaps;
+  const gaps = leftOutBy(result);
   return {
     id: finding.pattern.id,
     status: displayStatus(finding),

@@ -13,6 +13,7 @@ import {
   displayStatus,
   hasPairs,
   isSabotage,
+  lacksOnlyWitnesses,
   minSuccessRateText,
   ranBuggy,
   runsOf,
@@ -75,7 +76,7 @@ export function findingLine(finding: Finding, width: number, chalk: ChalkInstanc
   const details =
     (finding.untested && status !== 'not-checkable' ? '' : finding.skipped) ??
     [
-      runsText(finding),
+      missingText(finding) ?? runsText(finding),
       otherSymptomText(finding),
       triesText(finding),
       succeeded,
@@ -124,6 +125,14 @@ function skippedLines({ pattern, skipped, untested }: Finding): string[] {
 function otherSymptomText(finding: Finding): string {
   const names = unrelatedAnomaliesOf(finding);
   return names.length === 0 ? '' : `found ${visible(names.join(', '))}, and no symptom of this pattern`;
+}
+
+/** The first witness that is missing. The details have them all. */
+function missingText(finding: Finding): string | undefined {
+  const result = decisiveTest(finding);
+  const lack =
+    result && lacksOnlyWitnesses(result) ? result.witnesses?.find(({ seen }) => seen === 0)?.lack : undefined;
+  return lack && visible(lack);
 }
 
 /** `200 runs passed`, or for a pair `buggy: failed on seed 0x5eed1a7e · fixed: 200 runs passed`. */

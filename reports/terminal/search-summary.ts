@@ -1,23 +1,22 @@
 /** What the terminal says about the rounds of a search or a long run: a few lines, and with `--verbose` all counts. */
 import { formatCount } from '../../harness/core/measure/format.ts';
 import type { TestResult } from '../../harness/core/model/finding.ts';
-import { untestedOf } from '../../harness/core/model/verdict.ts';
 import { describeCounts, type SearchCoverage, searchCoverageOf } from '../../harness/core/search/coverage.ts';
 import { describeStepCounts } from '../../harness/core/search/step-counts.ts';
-import { concernsOfSearch, describeTrials, inconclusiveText } from '../../harness/core/search/trials.ts';
+import { describeTrials, inconclusiveText } from '../../harness/core/search/trials.ts';
 import { assertionsHeading } from '../../harness/core/self-checks/verdicts.ts';
-import { decide } from '../../harness/core/test/decide.ts';
+import { leftOutBy } from '../../harness/core/test/concerns.ts';
 import { plural, sentence } from '../text.ts';
 
 const maxAssertions = 3;
 
 /** Undefined if the test played no rounds, or failed without a search. */
 export function searchSummary(result: TestResult, isVerbose: boolean): string[] | undefined {
-  const { search, shown, outcome, otherCaveats = [] } = result;
+  const { search, shown, outcome } = result;
   const coverage = search?.coverage ?? (shown?.history && searchCoverageOf(shown.history));
   if (coverage?.counts.rounds === undefined || (search === undefined && outcome !== 'PASS')) return undefined;
   const opening = search === undefined ? 'no violation. The first run had' : `${describeTrials(search)}, with`;
-  const gaps = search ? decide(concernsOfSearch(search)).gaps : [...untestedOf(shown?.verdicts), ...otherCaveats];
+  const gaps = leftOutBy(result);
   const ofPass = [
     ...describeStepCounts(coverage),
     ...assertionClauses(coverage),

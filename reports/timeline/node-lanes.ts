@@ -14,6 +14,7 @@ import {
   type NodeId,
   substitutionNote,
 } from '../../harness/core/model/types.ts';
+import { witnessNote } from '../../harness/core/test/witnesses.ts';
 import { jsonText } from '../text.ts';
 
 export interface Span {
@@ -43,6 +44,7 @@ const notesOfHarness: readonly (string | undefined)[] = [
   substitutionNote,
   unsimulatedNote,
   caveatNote,
+  witnessNote,
   exemptionNote,
   stubNotes.start,
   stubNotes.end,

@@ -18,7 +18,7 @@ import { notesOf } from '../../workloads/contracts/parts/limits.ts';
 const call = (at: number, action: string, input: string | number) =>
   ({ at: seconds(at), process: 0, action, input, node: 'n1', phase: 'main' }) as const;
 
-/** Repeats the third round, which is the first of this kind. */
+/** Repeats the fifth round, which is the first of this kind. */
 function configOf(BUG: string, duration: Nanos, dataFolder = '/data'): RunConfig {
   const target = defineService({
     name: 'journal',
@@ -46,7 +46,7 @@ function configOf(BUG: string, duration: Nanos, dataFolder = '/data'): RunConfig
   const config = runConfigOf({ target, pattern, test }, 'sim');
   return {
     ...config,
-    changed: { episode: 3, duration },
+    changed: { episode: 5, duration },
     seed: 1,
     registries: combine([target]),
   };

@@ -6,7 +6,7 @@ import { searchCoverageOf } from '../../harness/core/search/coverage.ts';
 import type { FullRunResult } from '../../harness/run/run.ts';
 import { runsOf } from './simulated.ts';
 
-async function trialsOf(BUG: string, survives: 'kill' | 'nothing', seeds = 10): Promise<FullRunResult[]> {
+async function trialsOf(BUG: string, survives: 'kill' | 'nothing', seeds = 10, first = 1): Promise<FullRunResult[]> {
   const environment = { KIND: 'table', BUG };
   const store = defineService({
     name: 'store',
@@ -21,7 +21,8 @@ async function trialsOf(BUG: string, survives: 'kill' | 'nothing', seeds = 10): 
     }),
   });
   const trials = [];
-  for (let seed = 1; seed <= seeds; seed++) trials.push(...(await runsOf(store, 'generated', seed, { isTrial: true })));
+  for (let seed = first; seed < first + seeds; seed++)
+    trials.push(...(await runsOf(store, 'generated', seed, { isTrial: true })));
   return trials.map(({ run }) => run as FullRunResult);
 }
 
@@ -31,7 +32,11 @@ it('finds a store that cuts long values short on its disk, and passes a sound on
   expect(await anomaliesWith('none')).toEqual([]);
 });
 
-it('compacts a store that survives nothing', async () => {
-  const hooks = (await trialsOf('none', 'nothing', 30)).map(({ history }) => searchCoverageOf(history)?.counts.hooks);
-  expect(hooks.flatMap((counts) => Object.keys(counts ?? {}))).toContain('`compact`');
+it('compacts a store that survives nothing under load', async () => {
+  let hooks: string[] = [];
+  for (let seed = 1; seed <= 30 && hooks.length === 0; seed++) {
+    const trials = await trialsOf('none', 'nothing', 1, seed);
+    hooks = trials.flatMap(({ history }) => Object.keys(searchCoverageOf(history)?.counts.hooks ?? {}));
+  }
+  expect(hooks).toContain('`compact`');
 });

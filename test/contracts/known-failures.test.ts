@@ -5,7 +5,7 @@ import { serve } from '../../bench/contracts/serve.ts';
 import { acceptance } from '../../controller/results/known-failures.ts';
 import { exitCodeOfSuite } from '../../controller/results/outcome.ts';
 import type { Overrides } from '../../harness/core/model/finding.ts';
-import { decideBesideKnown } from '../../harness/core/test/decide.ts';
+import { decideBesideKnown } from '../../harness/core/test/concerns.ts';
 import { testsOf } from '../../harness/core/test/test.ts';
 import { asserted, itemAt } from '../../harness/core/util/asserted.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
@@ -138,11 +138,11 @@ describe.each(Array.from({ length: sampled(4) }, (_, index) => index + 1))('with
   it.each<[string, Plants, object]>([
     ['a known stale read is only that', { staleRead: early }, { status: 'known', strictExitCode: 0 }],
     ['a known outage is partial', { outage: early }, { besideKnown: 'partial', exitCode: 0, strictExitCode: 2 }],
-    ['a failing hook is partial', { hasFailingHook: true }, { status: 'partial' }],
+    ['a failing hook is inconclusive', { hasFailingHook: true }, { status: 'unknown', exitCode: 2 }],
     [
       'a known failure does not hide a failing hook',
       { staleRead: early, hasFailingHook: true },
-      { besideKnown: 'partial' },
+      { besideKnown: 'inconclusive', exitCode: 2 },
     ],
   ])('%s', async (_, plants, expected) => {
     expect(await search(seed, plants)).toMatchObject(expected);

@@ -1,4 +1,5 @@
 /** The rounds of `generated`, on the Raft reference as seen from outside. Its client has the planted bugs. */
+
 import { beforeAll, describe, expect, it } from 'vitest';
 import { type ContractCall, consensus } from '../../api/index.ts';
 import { adapter, client } from '../../bench/contracts/adapters/consensus.ts';
@@ -8,7 +9,7 @@ import { goalsIn } from '../../harness/core/measure/situation.ts';
 import { seconds } from '../../harness/core/model/define.ts';
 import type { FailurePattern } from '../../harness/core/model/target.ts';
 import { measuresOf, untestedOf } from '../../harness/core/model/verdict.ts';
-import { addCoverage, missedGoals, searchCoverageOf } from '../../harness/core/search/coverage.ts';
+import { searchCoverageOf } from '../../harness/core/search/coverage.ts';
 import {
   type Ending,
   type Move,
@@ -23,6 +24,7 @@ import { type Overrides, runConfigOf } from '../../harness/run/run-config.ts';
 import { combine } from '../../targets/built-ins.ts';
 import { consensus as reference } from '../../targets/mechanisms/consensus/patterns.ts';
 import { faultsOf, isActive } from '../../workloads/contracts/parts/rows/timeline.ts';
+import { lacksOf } from '../testing/witnesses.ts';
 
 function run(overrides: Overrides, functions = {}, sink = (_line: string) => {}, hooks = {}) {
   const contract = consensus({
@@ -212,16 +214,16 @@ describe('a run of the default length', () => {
   });
 });
 
-it('is partial if a hook never succeeds', async () => {
-  const { verdicts } = await run({ duration: seconds(20) }, {}, undefined, {
+it('lacks a witness if a hook never succeeds', async () => {
+  const result = await run({ duration: seconds(20) }, {}, undefined, {
     maintain: () => Promise.reject(new Error('not found')),
   });
-  expect(untestedOf(verdicts)).toContain('the hook `maintain` never succeeded');
+  expect(lacksOf(result)).toContain('the hook `maintain` never succeeded');
 });
 
-it('is partial if a hook is never called', async () => {
-  const { history } = await play(roundOf('read'), {}, { maintain: { wipe: async () => {} } });
-  expect(searchCoverageOf(history)?.goals['the hook `maintain.wipe` never succeeded']).toBe(false);
+it('lacks a witness if a hook is never called', async () => {
+  const result = await play(roundOf('read'), {}, { maintain: { wipe: async () => {} } });
+  expect(lacksOf(result)).toContain('the hook `maintain.wipe` never succeeded');
 });
 
 it('is partial if --duration is too short for each kind of round', async () => {
@@ -308,14 +310,12 @@ describe('`cas` and `delete`', () => {
     expect(reads.map(({ node }) => node)).toEqual(first?.nodes);
   });
 
-  it('lets no other trial make up for a node that stopped answering', async () => {
+  it('fails a node that has stopped serving reads for good', async () => {
     const store = storeWith('none');
     const read = (call: ContractCall) =>
       call.node === 'n2' && call.key !== 'first' ? Promise.reject(new Error('stuck')) : store.read(call);
     const round = roundOf('read', [served, 'any', swap]);
-    const trials = [await play(round, { ...store, read }), await play(round, storeWith('none'))];
-    const total = trials.flatMap(({ history }) => searchCoverageOf(history) ?? []).reduce(addCoverage);
-    expect(missedGoals(total)).toContain('n2 did not answer the last audit');
+    expect((await play(round, { ...store, read })).anomalies).toEqual(['no-recovery']);
   });
 
   it('fails a node whose version of one key differs, which only the audit reads', async () => {

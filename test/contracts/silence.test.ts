@@ -1,4 +1,5 @@
-/** A service that is silent under a fault breaks no rule about answers, but must not get a plain pass for that. */
+/** A service that is silent under a fault breaks no rule about answers, but must not pass for that. */
+
 import { expect, test } from 'vitest';
 import { setUp } from '../../bench/contracts/detect.ts';
 import type { ClientFactory, Target } from '../../harness/core/model/target.ts';
@@ -10,6 +11,7 @@ import { runOnce, type WorldFactory } from '../../harness/run/run.ts';
 import { runConfigOf } from '../../harness/run/run-config.ts';
 import { targets } from '../../targets/catalogue.ts';
 import { faultsOf } from '../../workloads/contracts/parts/rows/timeline.ts';
+import { lacksOf } from '../testing/witnesses.ts';
 
 const timeout: Completion = { type: 'info', error: 'no answer within 3000 ms' };
 
@@ -23,7 +25,7 @@ test.each([
   ['cache', 'concurrent-misses'],
   ['proxy', 'all-checks-fail'],
   ['shadow', 'shadow-fails'],
-])('%s passes %s only in part if each request under a fault times out', async (mechanism, scenario) => {
+])('%s lacks a witness in %s if each request under a fault times out', async (mechanism, scenario) => {
   expect(await gapsOf(mechanism, scenario)).toEqual([]);
   expect(await gapsOf(mechanism, scenario, timeout)).toContainEqual(expect.stringContaining('was answered under'));
 });
@@ -66,5 +68,5 @@ async function gapsOf(mechanism: string, scenario: string, answer?: Completion):
   assert(selected !== undefined, `the reference has the scenario ${scenario}`);
   const run = await runOnce({ ...runConfigOf(selected, 'sim'), ...common, createWorld });
   expect(run.valid).toBe('valid');
-  return untestedOf(run.verdicts);
+  return [...untestedOf(run.verdicts), ...lacksOf(run)];
 }

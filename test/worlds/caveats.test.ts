@@ -5,7 +5,7 @@ import { createRecorder } from '#harness/core/history/history';
 import type { RunResult } from '#harness/core/model/finding';
 import type { History, HistoryHeader } from '#harness/core/model/types';
 import { abstained, together, valid } from '#harness/core/model/verdict';
-import { concernsOfRuns } from '#harness/core/test/decide';
+import { concernsOfRuns } from '#harness/core/test/concerns';
 import { testOf } from '#harness/core/test/test';
 import { scenario } from '#harness/run/notebook.fixture';
 import { createSealableRecorder } from '#harness/run/recovery/sealable-recorder';

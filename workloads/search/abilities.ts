@@ -10,6 +10,9 @@ import { hasCrashSites } from './moves/crash-sites.ts';
 import { nodesToUpgrade } from './moves/redeploy.ts';
 import { nodesToStop } from './moves/roll.ts';
 import { reportsLeaders } from './play/leaders.ts';
+import { isOfAll } from './witnesses/aims.ts';
+import { callsOf } from './witnesses/calls.ts';
+import { type Wanted, wantedBy } from './witnesses/witnesses.ts';
 
 export interface Abilities {
   readonly reactsWithinMs: number;
@@ -23,6 +26,7 @@ export interface Abilities {
     readonly kind: string;
     readonly choice: number;
     readonly restarts: boolean;
+    readonly hitsAll?: boolean;
     readonly hitsPrimary?: boolean;
   }[];
   readonly hasLastingFaults: boolean;
@@ -41,6 +45,8 @@ export interface Abilities {
   readonly toleratesRollback: boolean;
   /** The number of nodes that a rolling restart has to reach. */
   readonly stoppedNodes: number;
+  /** The witnesses that a pass needs, and that a round can bring about. */
+  readonly wanted: readonly Wanted[];
   /** What the earlier trials of the search have done. */
   readonly tried: Tried;
 }
@@ -68,6 +74,7 @@ export function abilitiesOf(controls: StepControls, generation: Generation): Abi
     send: isReplicated,
     silence: true,
     hook: hooks.length > 0,
+    'call-each': callsOf(controls, generation).length > 0,
     'change-members': replicas?.hooks?.includes('leave') === true,
     roll: stoppedNodes > 0,
     'hang-disk': isReplicated && replicas.electsLeader && can.has('disk-slow'),
@@ -85,12 +92,10 @@ export function abilitiesOf(controls: StepControls, generation: Generation): Abi
     triggers: ['time', 'acknowledgement', ...(hasLeaders ? (['leader'] as const) : []), ...(activities?.kinds ?? [])],
     moves: (Object.keys(isPossible) as Move['do'][]).filter((move) => isPossible[move]),
     faults: groupsOf(faults, ({ kind }) => kind).flatMap((ofKind) =>
-      ofKind.map(({ kind, restarts = false, hitsPrimary = false }, choice) => ({
-        kind,
-        choice,
-        restarts,
-        hitsPrimary,
-      })),
+      ofKind.map((fault, choice) => {
+        const { kind, restarts = false, hitsPrimary = false } = fault;
+        return { kind, choice, restarts, hitsAll: isOfAll(fault, controls), hitsPrimary };
+      }),
     ),
     hasLastingFaults: generation.hasLastingFaults === true,
     needsSingleFaults: isReplicated && (!replicas.electsLeader || generation.needsSingleFaults === true),
@@ -103,6 +108,7 @@ export function abilitiesOf(controls: StepControls, generation: Generation): Abi
     upgradedNodes,
     toleratesRollback: controls.cluster.redeployment?.toleratesRollback === true,
     stoppedNodes,
+    wanted: wantedBy(controls, generation),
     tried: header.changed?.tried ?? {},
   };
 }

@@ -9,6 +9,8 @@ export interface FaultChoice {
   readonly kind: string;
   /** Whether healing the fault restarts a node. If so, the fault may be injected again while the node recovers. */
   readonly restarts?: boolean;
+  /** It hits all nodes at once. Default: false. */
+  readonly hitsAll?: boolean;
   /** It hits a primary that is not among the `Replicas`, and that no other move may touch. Such faults get rounds of their own. */
   readonly hitsPrimary?: boolean;
   /** Resolves to undefined if it is skipped. */
@@ -38,7 +40,12 @@ export const onEach = (
   targets: readonly string[],
 ): FaultChoice[] =>
   nemeses.flatMap((kind) =>
-    targets.map((target) => ({ kind, restarts: crashes.includes(kind), inject: () => tryInject(kind, { target }) })),
+    targets.map((target) => ({
+      kind,
+      restarts: crashes.includes(kind),
+      hitsAll: target === 'all',
+      inject: () => tryInject(kind, { target }),
+    })),
   );
 
 /** Cuts each of the nodes off from all others. Needs the nemesis `partition`. */

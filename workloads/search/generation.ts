@@ -5,6 +5,8 @@ import type { Nanos, NodeId, Operation } from '../../harness/core/model/types.ts
 import type { Random } from '../../harness/core/util/random.ts';
 import type { RandomHook } from './background.ts';
 import type { FaultChoice } from './faults.ts';
+import type { Aim } from './witnesses/aims.ts';
+import type { Call } from './witnesses/calls.ts';
 
 export interface Generation {
   /** Sends the next operation of a client. Resolves to undefined if there is none now. */
@@ -28,8 +30,14 @@ export interface Generation {
   readonly hooks: readonly RandomHook[];
   /** The action by which the history names a hook. Default: its name. */
   actionOfHook?(name: string): string;
-  /** The nodes that take the operation `watch`. Default: none. */
-  readonly watchedNodes?: readonly NodeId[];
+  /** Set if the client has the operation `watch`. */
+  readonly watches?: Watches;
+  /** The optional operations, of which each must be seen to succeed. Default: none. */
+  readonly calls?: readonly Call[];
+  /** The promises that one kind of `faults` puts to the test, apart from those about crashes and clocks. Default: none. */
+  readonly aims?: readonly Aim[];
+  /** Clauses on the promises that were made, but that only the scripted scenarios test. Default: none. */
+  readonly remarks?: readonly string[];
   /** How long the service takes to react to a fault, such as an election timeout. Faults are shorter and longer than this. */
   readonly reactsWithin: Nanos;
   /**
@@ -43,6 +51,13 @@ export interface Generation {
   readonly backends?: readonly string[];
   /** For crashes at file operations. The scenario must list the nemesis `crash-point`. */
   readonly crashes: Crashes;
+}
+
+export interface Watches {
+  /** The nodes that take the operation. */
+  readonly nodes: readonly NodeId[];
+  /** Makes a change that is acknowledged, or gives up. */
+  write(): Promise<Operation>;
 }
 
 /** How the search would like an operation to be sent. */

@@ -5,7 +5,8 @@ import type { StepControls } from '../../harness/core/model/steps.ts';
 import type { Nanos } from '../../harness/core/model/types.ts';
 import type { Round } from '../../harness/core/search/round.ts';
 import type { Abilities } from './abilities.ts';
-import { drawRounds, drawTrial, drawTrialsInARow, firstKinds } from './draw/rounds.ts';
+import { drawRounds, drawTrial, drawTrialsInARow, drawWanted, firstKinds, openingKinds } from './draw/rounds.ts';
+import { stillWanted } from './draw/wanted.ts';
 import { burst } from './load.ts';
 
 export interface RoundSchedule {
@@ -27,7 +28,15 @@ const defaultLength = { replicated: seconds(90), withBackends: seconds(80) };
 /** For how long `--episode` repeats a round, unless `--duration` is given. */
 const repetitionTime = seconds(600);
 
-export function scheduleRounds(controls: StepControls, abilities: Abilities): RoundSchedule {
+/** How often a long run that is over plays the rounds for the witnesses that it still lacks. */
+const lastAttempts = 2;
+
+/** @param witnessesSoFar what the run has put to the test, by the ID of each witness */
+export function scheduleRounds(
+  controls: StepControls,
+  abilities: Abilities,
+  witnessesSoFar: () => Readonly<Record<string, number>>,
+): RoundSchedule {
   const { now, rounds: stored, faultRandom } = controls;
   const { duration: given, episode: repeated, isTrial, continuation } = controls.soFar().header.changed ?? {};
   const { isReplicated } = abilities;
@@ -51,13 +60,20 @@ export function scheduleRounds(controls: StepControls, abilities: Abilities): Ro
   );
   const end = now() + (given ?? usual) - elapsed;
   const listed = stored ?? (isTrial && given === undefined ? drawTrial(abilities, random, burstMs) : undefined);
-  const rounds = listed?.values() ?? from(first, drawn);
   // The burst has no fault, so one more round always follows it.
-  const lastRequired = Math.max(first, 1 + (given === undefined ? firstKinds(abilities).length : 1));
+  const required = given === undefined ? openingKinds(abilities).length + firstKinds(abilities).length : 1;
+  const lastRequired = Math.max(first, 1 + required);
   let number = first - 1;
+  function* drawnUntilEnd(): IterableIterator<Round> {
+    const rest = from(first, drawn);
+    while (now() < end || number < lastRequired) yield rest.next().value as Round;
+    // The witnesses of a trial may come from another.
+    for (let attempt = 0; attempt < lastAttempts && !isTrial; attempt++)
+      yield* drawWanted(abilities, random, stillWanted(abilities, witnessesSoFar()));
+  }
+  const rounds = listed?.values() ?? drawnUntilEnd();
   return {
     next() {
-      if (listed === undefined && now() >= end && number >= lastRequired) return undefined;
       const { done, value: round } = rounds.next();
       return done ? undefined : { number: ++number, round };
     },

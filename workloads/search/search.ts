@@ -16,6 +16,7 @@ import {
   type SearchCoverage,
 } from '../../harness/core/search/coverage.ts';
 import type { Round } from '../../harness/core/search/round.ts';
+import { witnessNote } from '../../harness/core/test/witnesses.ts';
 import { abilitiesOf } from './abilities.ts';
 import { coverageOf, Tally } from './coverage.ts';
 import { createEarlyCheck } from './early-check.ts';
@@ -31,6 +32,9 @@ import { playRound } from './play/round.ts';
 import type { PlayState } from './play/state.ts';
 import { Watchers } from './play/watches.ts';
 import { type RoundSchedule, scheduleRounds } from './schedule.ts';
+import { Releases } from './witnesses/periods.ts';
+import { witnessesOfMoves, witnessesOfSearch } from './witnesses/witnesses.ts';
+import { WrittenSteps } from './witnesses/written-steps.ts';
 import { refuseWrittenSteps } from './written-steps.ts';
 
 /** A run with fewer successful operations is inconclusive: it shows less than a scripted scenario does. */
@@ -41,22 +45,28 @@ export async function runSearch(controls: SearchControls, described: Generation)
   const generation = withMaintenance(controls, described);
   const { cluster, note, soFar } = controls;
   const { replicas } = generation;
+  const tally = new Tally();
   const search: PlayState = {
     ...controls,
     generation,
     leaders: followLeaders(controls),
     lines: new LogLines(),
     sites: createSiteSearch(generation, soFar().header.changed?.tried?.sites),
-    tally: new Tally(),
+    tally,
+    releases: new Releases(),
+    writtenSteps: new WrittenSteps(controls.rounds ?? [], tally),
     watchers: new Watchers(),
     readUntil: new Map(),
     onceRemoved: new Set(),
     containerChanges: new Map(),
     allServeReads: false,
+    allAnswerReads: false,
   };
   const abilities = abilitiesOf(controls, generation);
   refuseWrittenSteps(controls.rounds ?? [], abilities);
-  const schedule = scheduleRounds(controls, abilities);
+  const schedule = scheduleRounds(controls, abilities, () =>
+    Object.fromEntries(witnessesOfSearch(search).map(({ id, seen }) => [id, seen])),
+  );
   const stopWatching = replicas && (await watchLogs(search));
   if (replicas !== undefined) {
     // A server may go on with its first start after it has opened its port. A simulated Node.js program takes no time for that.
@@ -75,6 +85,8 @@ export async function runSearch(controls: SearchControls, described: Generation)
   } finally {
     stopWatching?.();
     note(coverageNote, coverageOf(search, abilities));
+    const ofSteps = search.writtenSteps.witnessesIn(soFar());
+    note(witnessNote, [...(ofSteps ?? witnessesOfSearch(search)), ...witnessesOfMoves(search)]);
   }
 }
 
@@ -122,7 +134,7 @@ async function playRounds(search: PlayState, schedule: RoundSchedule): Promise<b
 /** Whether a fault may begin before the service has recovered from the last. */
 const mayOverlap = ({ steps, ending }: Round): boolean =>
   ending !== 'read' ||
-  steps.some(({ role, move }) => role !== 'backend' && !['fault', 'return', 'silence'].includes(move.do));
+  steps.some(({ role, move }) => role !== 'backend' && !['fault', 'return', 'silence', 'call-each'].includes(move.do));
 
 /**
  * Returns the run's summary, notes what is untested, and gives up if the run has shown too little. A trial only returns

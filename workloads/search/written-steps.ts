@@ -1,4 +1,4 @@
-/** The steps of a steps file. One that the service cannot take is refused, and the others are counted one by one. */
+/** Refuses a step of a steps file that the service cannot take. */
 import type { Move, Round, RoundStep } from '../../harness/core/search/round.ts';
 import { Refusal } from '../../harness/core/util/errors.ts';
 import type { Abilities } from './abilities.ts';
@@ -11,6 +11,7 @@ const needs: Readonly<Partial<Record<Move['do'], string>>> = {
   stall: 'nodes that elect a leader',
   'hang-disk': 'nodes that elect a leader, and a `dataFolder`',
   hook: 'hooks',
+  'call-each': 'optional operations or hooks',
   'change-members': 'the hooks `leave` and `join`',
   roll: 'nodes that survive a kill',
   upgrade: '`upgrade`',

@@ -162,6 +162,8 @@ export interface Redeployment {
   readonly toleratesRollback: boolean;
   /** The node must be down. It next starts with exactly these changes, and with its data. Absent if this world cannot do that. */
   apply?(node: NodeId, changes: readonly ContainerChangeName[]): Promise<void>;
+  /** Whether the node runs as in its first container: only its mounts may differ, and it has used no file of those. Absent if this world cannot tell. */
+  ignoresChanges?(node: NodeId): boolean;
 }
 
 /** Reads and changes cluster membership, as an operator would. */

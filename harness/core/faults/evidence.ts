@@ -5,7 +5,9 @@ export function allOf(parts: readonly Evidence[], separator: string): Evidence {
   const how = parts.length === 0 ? 'no nodes selected' : parts.map((part) => part.how).join(separator);
   const acted = parts.filter(({ nothingToDo }) => nothingToDo !== true);
   if (acted.length === 0) return { took: false, how, nothingToDo: true };
-  const whole = { took: acted.every(({ took }) => took), how };
+  const counts = acted.flatMap(({ affected }) => affected ?? []);
+  const affected = counts.length > 0 && { affected: counts.reduce((sum, count) => sum + count, 0) };
+  const whole = { took: acted.every(({ took }) => took), how, ...affected };
   return acted.some(({ torn }) => torn) ? { ...whole, torn: true } : whole;
 }
 

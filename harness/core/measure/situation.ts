@@ -1,13 +1,18 @@
 /** Checks that a scenario's steps brought about their situation. Without it, a run without violations proves nothing. */
+
 import { lineageOf } from '../codec/header.ts';
 import { type Situation, situationNote, untestedNote } from '../model/steps.ts';
 import type { History } from '../model/types.ts';
 import { abstained, type Checker, measured, unknown, type Verdict, valid } from '../model/verdict.ts';
 import { type Concern, concernsOf, decide } from '../test/decide.ts';
+import { witnessOf } from '../test/witnesses.ts';
 
 const name = 'situation';
 
-/** Evidence that a history could have given, such as the success of a hook. If it is missing, the test is not a plain pass. */
+/**
+ * Evidence that a history could have given, such as the success of a hook. If it is missing, the test is not a plain pass. With the kind
+ * `no-witness`, or in a trial, another run of the test may make up for it.
+ */
 export interface Sought extends Concern {
   readonly isSeen?: boolean;
   /** Names it in the same way in every trial. Default: `because`. */
@@ -23,18 +28,26 @@ export const situationWith = (soughtIn: (history: History) => readonly Sought[])
     const ending = notes.findLast((note) => note.name === situationNote)?.data as Situation | undefined;
     const { arose, because } = ending ?? { arose: false, because: 'the run ended first' };
     const leftOut = notes.filter((note) => note.name === untestedNote).map(({ data }) => String(data));
-    const sought = arose ? soughtIn(history) : [];
-    if (arose && history.header.changed?.isTrial && leftOut.length === 0) {
+    const isTrial = arose && history.header.changed?.isTrial === true && leftOut.length === 0;
+    const all = arose ? soughtIn(history) : [];
+    const isWitness = ({ kind }: Sought): boolean => kind === 'no-witness' || (isTrial && kind === 'no-evidence');
+    const witnesses = all.filter(isWitness).map((one) => witnessOf(one.goal ?? one.because, one.isSeen === true));
+    const passed = (summary: string): Verdict => ({
+      ...measured(valid(name, summary)),
+      ...(witnesses.length > 0 && { witnesses }),
+    });
+    const sought = all.filter((one) => !isWitness(one));
+    if (isTrial) {
       const goals = Object.fromEntries(sought.map((one) => [one.goal ?? one.because, one.isSeen === true]));
-      return { ...measured(valid(name, `${because}.`)), details: { goals } };
+      return { ...passed(`${because}.`), details: { goals } };
     }
     const missing = sought.filter(({ isSeen }) => !isSeen);
     const { kind, doubts, gaps } = decide(
       arose ? [...concernsOf('not-tried', leftOut), ...missing] : [{ kind: 'no-evidence', because }],
     );
     if (kind === 'inconclusive') return unknown(name, `the situation did not arise: ${doubts.join('; ')}`);
-    if (kind === 'pass') return measured(valid(name, `${because}.`));
-    return { ...measured(valid(name, `${because}. Partial: ${gaps.join('; ')}.`)), untested: gaps };
+    if (kind === 'pass') return passed(`${because}.`);
+    return { ...passed(`${because}. Partial: ${gaps.join('; ')}.`), untested: gaps };
   },
 });
 

@@ -10,6 +10,7 @@ import type { SearchTotals } from '../search/trials.ts';
 import type { Concern, Failure, Outcome } from '../test/outcome.ts';
 import type { Sweep } from '../test/points.ts';
 import type { Test, VariantName } from '../test/test.ts';
+import type { Witness } from '../test/witnesses.ts';
 import { seedText } from '../util/random.ts';
 import type { ConfigurationReport } from './configuration-report.ts';
 import type { StabilityMap } from './experiments/stability.ts';
@@ -55,6 +56,8 @@ export interface RunResult {
   readonly vacuous?: string;
   /** How often a crash, an outage or a wrong answer of a service was not reported, by the exemption that applied. */
   readonly exemptions?: ExemptionCounts;
+  /** What its test must put to the test, and whether this run has. */
+  readonly witnesses?: readonly Witness[];
   /** When the load was stopped early because a violation had been found. */
   readonly stoppedAt?: Nanos;
   /** Set if the run failed, and ended before its steps or its load were over. */
@@ -141,7 +144,7 @@ export interface SearchedTrials<Run = RunResult> extends SearchTotals {
   readonly failures: readonly DistinctFailure<Run>[];
   /** The first trials without a verdict. */
   readonly undecided?: readonly Run[];
-  /** The first trial that passed although a node did not answer its last audit. */
+  /** Only in results of 0.13.0: the first trial that passed although a node did not answer its last audit. */
   readonly unanswered?: Run;
   /** What the trials have reached of each server that ran as a Linux program in the simulator. */
   readonly code?: readonly ProgramCode[];
@@ -235,6 +238,8 @@ export interface Verified<Run = RunResult> extends RunTotals {
   readonly faultPairs?: readonly string[];
   /** What limited the proof of any run, as clauses. A pass is then partial. */
   readonly caveats?: readonly string[];
+  /** What the runs with a verdict had to put to the test, and how many of them did. */
+  readonly witnesses?: readonly Witness[];
 }
 
 /** An unexpected error, which ends a test. */
@@ -262,7 +267,7 @@ export interface TestEvidence {
 export interface TestResult
   extends Pick<
     Verified,
-    'violations' | 'leastServed' | 'measurements' | 'exemptions' | 'faultPairs' | 'operations' | 'faults'
+    'violations' | 'leastServed' | 'measurements' | 'exemptions' | 'witnesses' | 'faultPairs' | 'operations' | 'faults'
   > {
   readonly test: Test;
   readonly outcome: Outcome;

@@ -126,6 +126,8 @@ export interface StepControls {
   within<Found>(limit: Nanos, find: Find<Found>): Promise<Found | undefined>;
   /** The same, but gives up after `limit`. `otherwise` starts the reason: "no leader was elected". */
   until<Found>(limit: Nanos, otherwise: string, find: Find<Found>): Promise<Found>;
+  /** The nodes that may refuse to work or stay down after the faults so far. See `Steps.mayRefuse`. */
+  mayBeOutOfService(): readonly NodeId[];
   /** Adds a result of `cluster.inspect` to the history, which otherwise has only periodic samples. */
   observe(node: NodeId, state: Inspection): void;
   /** Records a note for the scenario's checkers. A shrunk run has no steps, and so no such notes. */

@@ -130,7 +130,7 @@ export interface Evidence {
   readonly how: string;
   /** There was nothing to act on, such as no file to damage. The fault is then skipped rather than failed. */
   readonly nothingToDo?: true;
-  /** For a network fault: how many of the system's own packets or connections it acted on. Absent if they were not counted. */
+  /** For a network fault: how many of the system's own packets or connections it acted on. For the heal of a hanging disk: how many syncs it held. Absent if they were not counted. */
   readonly affected?: number;
   /** For a power cut: it left only a part of a write on the disk. */
   readonly torn?: true;
@@ -335,8 +335,10 @@ export interface Continuation {
   readonly elapsed: Nanos;
 }
 
-/** How often the earlier trials of a search have had each kind of round, move, hook and crash site. The next prefers the rare ones. */
-export type Tried = Readonly<Partial<Record<'rounds' | 'moves' | 'hooks' | 'sites', Readonly<Record<string, number>>>>>;
+/** How often the earlier trials of a search have had each kind of round, move, hook, crash site and witness. The next prefers the rare ones. */
+export type Tried = Readonly<
+  Partial<Record<'rounds' | 'moves' | 'hooks' | 'sites' | 'witnesses', Readonly<Record<string, number>>>>
+>;
 
 /** The settings of a run that differ from its scenario. */
 export interface Changes {

@@ -1,6 +1,7 @@
 /** Checkers and their verdicts. A verdict has three values, as in Jepsen; `unknown` never counts as a pass. */
 
 import type { ExemptionCounts } from '../exemptions/exemptions.ts';
+import type { Witness } from '../test/witnesses.ts';
 import type { NodeStacks } from '../trace/stacks.ts';
 import { defined } from '../util/defined.ts';
 import { boundedAnomalies, boundedText } from './bounded.ts';
@@ -122,6 +123,8 @@ export interface Verdict {
   readonly mayBeStall?: true;
   /** What the run left out, as clauses. A pass is then partial. */
   readonly untested?: readonly string[];
+  /** What the test must put to the test, and whether this run has. If no run has, the test is inconclusive. */
+  readonly witnesses?: readonly Witness[];
   /** How often the checker did not report something because of an exemption. */
   readonly exemptions?: ExemptionCounts;
   /** The summary is a measurement and is printed with every result. */

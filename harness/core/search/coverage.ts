@@ -1,6 +1,8 @@
 /** What a search has tried. One short trial tries little, so the trials of a search are added up before anything is called untested. */
+
 import { formatCount } from '../measure/format.ts';
-import type { History, NodeId, Tried } from '../model/types.ts';
+import type { History, Tried } from '../model/types.ts';
+import type { Witness } from '../test/witnesses.ts';
 import { defined } from '../util/defined.ts';
 
 export type SearchCoverage = {
@@ -19,8 +21,11 @@ export type SearchCoverage = {
 
 type Counts = Readonly<Record<string, number>>;
 
-export const triedIn = ({ counts: { rounds, moves, hooks }, sites }: SearchCoverage): Tried =>
-  defined({ rounds, moves, hooks, sites });
+export function triedIn({ counts, sites }: SearchCoverage, witnesses: readonly Witness[]): Tried {
+  const { rounds, moves, hooks } = counts;
+  const seen = witnesses.filter(({ isOfSearch, seen }) => isOfSearch && seen > 0).map(({ id, seen }) => [id, seen]);
+  return defined({ rounds, moves, hooks, sites, witnesses: Object.fromEntries(seen) });
+}
 
 /** The note that ends the rounds of a run. Data: a `SearchCoverage`. */
 export const coverageNote = 'search-coverage';
@@ -38,14 +43,6 @@ export const addCoverage = (a: SearchCoverage, b: SearchCoverage): SearchCoverag
 const addCounts = (some: Counts, others: Counts): Counts => merge(some, others, (one, other) => one + other);
 
 export const missedGoals = ({ goals }: SearchCoverage): string[] => Object.keys(goals).filter((goal) => !goals[goal]);
-
-const unanswered = ' did not answer the last audit';
-
-/** The goal that a node misses if it used to serve reads, and may now be stuck. */
-export const unansweredAuditOf = (node: NodeId): string => `${node}${unanswered}`;
-
-export const hasUnansweredAudit = (coverage: SearchCoverage): boolean =>
-  missedGoals(coverage).some((goal) => goal.endsWith(unanswered));
 
 /** A program may have thousands of assertions. */
 const maxItems = 40;

@@ -90,6 +90,8 @@ export type Move =
   /** The background load ends. */
   | { readonly do: 'silence' }
   | { readonly do: 'hook'; readonly name: string }
+  /** The load ends, and each optional operation and each hook is called until it succeeds. */
+  | { readonly do: 'call-each' }
   /**
    * The node is asked to remove a follower from the group, or to take the removed one a stage further on its way back. With
    * `leader` it removes that. With `another` it removes a second node, even while the first change is under way.

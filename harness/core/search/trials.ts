@@ -2,7 +2,7 @@
 import { mergeCaveats } from '../faults/caveats.ts';
 import { counted, formatCount, formatDuration, percent } from '../measure/format.ts';
 import type { Nanos } from '../model/types.ts';
-import type { Concern } from '../test/outcome.ts';
+import { type Concern, concernsOf } from '../test/decide.ts';
 import { defined } from '../util/defined.ts';
 import { addCoverage, describeCoverage, missedGoals, type SearchCoverage } from './coverage.ts';
 import { concernsOfSteps, describeStepCounts } from './step-counts.ts';
@@ -78,22 +78,21 @@ export function addTrials(a: TrialTotals, b: TrialTotals): TrialTotals {
 }
 
 /** Lists what keeps a search without a new violation from being a plain pass. */
-export function concernsOfSearch(
-  search: SearchTotals & { readonly unanswered?: { readonly file?: string } },
-): Concern[] {
+export function concernsOfSearch(search: SearchTotals): Concern[] {
   const { coverage, nemeses, storedNemeses, untested = [], caveats = [] } = search;
   const lack = whyNoEvidence(search);
   if (lack !== undefined) return [{ kind: 'no-evidence', because: lack }];
   // Stored steps need to cover only what they covered before.
-  const missed =
-    storedNemeses?.filter((name) => !nemeses.includes(name)).map((name) => `${name} was never injected`) ??
-    missedGoals(coverage);
-  const { file } = search.unanswered ?? {};
-  const example = file === undefined ? [] : [`the first trial with an unanswered audit is stored as ${file}`];
-  const gaps = [...missed, ...example, ...untested, ...caveats].map(
-    (because): Concern => ({ kind: 'not-tried', because }),
-  );
-  return [...concernsOfSteps(coverage), ...gaps];
+  const uninjected = (storedNemeses ?? []).filter((name) => !nemeses.includes(name));
+  const missed = storedNemeses === undefined ? missedGoals(coverage) : [];
+  return [
+    ...concernsOf(
+      'no-witness',
+      uninjected.map((name) => `${name} was never injected`),
+    ),
+    ...concernsOfSteps(coverage),
+    ...concernsOf('not-tried', [...missed, ...untested, ...caveats]),
+  ];
 }
 
 /** No trial is outvoted: one without a verdict may have met the only bug. */

@@ -1,5 +1,7 @@
 /** How a test ends. */
 
+import type { RunId, RunResult } from '../model/finding.ts';
+
 /** From worst to best. */
 export const outcomes = ['ERROR', 'FAIL', 'INCONCLUSIVE', 'PASS', 'SKIPPED'] as const;
 
@@ -15,9 +17,14 @@ export const worstOutcome = (all: readonly Outcome[]): Outcome =>
 
 export const isFailure = (outcome: Outcome): boolean => outcome === 'FAIL' || outcome === 'ERROR';
 
-/** Something that keeps a test without a new violation from being a plain pass. `decide.ts` explains the kinds. */
+/** Something that keeps a test from being a plain pass. `decide.ts` explains the kinds. */
 export interface Concern {
-  readonly kind: 'wrong-answer' | 'no-evidence' | 'failed-hook' | 'suspicion' | 'cut-short' | 'not-tried';
+  readonly kind: 'aborted' | Failure | Gap;
   /** The reason, as a phrase without a full stop. */
   readonly because: string;
+  /** The run that the reason refers to. */
+  readonly run?: RunId & Pick<RunResult, 'schedule'>;
 }
+
+/** What is missing from the evidence. */
+type Gap = 'wrong-answer' | 'no-evidence' | 'no-witness' | 'failed-hook' | 'suspicion' | 'cut-short' | 'not-tried';

@@ -73,12 +73,12 @@ export async function checkRecovery(options: FinalCheckOptions): Promise<void> {
   const { world, recorder, load, backgroundWork } = options;
   const history = recorder.soFar();
   if (hasLostNode(history)) return;
-  const members = (world.cluster.administration?.members() ?? world.cluster.nodes).filter(
-    (node) => !options.mayStayDown.includes(node),
-  );
+  const members = world.cluster.administration?.members() ?? world.cluster.nodes;
+  const mustWork = (node: NodeId): boolean => !options.mayStayDown.includes(node);
   const expected = {
-    actions: expectedActions(history, members, options.routedBy),
-    work: expectedWork(history, members, backgroundWork),
+    // A node that may stay down may as well be the leader, at which alone an action succeeds.
+    actions: expectedActions(history, members, options.routedBy).filter(({ nodes }) => nodes.some(mustWork)),
+    work: expectedWork(history, members.filter(mustWork), backgroundWork),
   };
   if (expected.actions.length + expected.work.length === 0) return;
 

@@ -8,6 +8,7 @@ import { createRecorder, type Recorder } from '../../core/history/history.ts';
 import { processCrashNote } from '../../core/measure/deaths.ts';
 import { invariantNote, type Nanos, type NodeEvent, noRecoveryNote, type Operation } from '../../core/model/types.ts';
 import { assertionNote, sanitizerNote } from '../../core/self-checks/collector.ts';
+import { witnessNote } from '../../core/test/witnesses.ts';
 
 export interface SealableRecorder {
   /** Use this recorder instead of the wrapped one. */
@@ -17,7 +18,7 @@ export interface SealableRecorder {
 }
 
 const failureNotes = [invariantNote, noRecoveryNote, processCrashNote, sanitizerNote];
-const limitingNotes = [malfunctionNote, clientErrorNote, caveatNote, doubtNote];
+const limitingNotes = [witnessNote, malfunctionNote, clientErrorNote, caveatNote, doubtNote];
 
 const isFailure = ({ kind, name = '', data }: NodeEvent): boolean =>
   kind === 'crashed' || failureNotes.includes(name) || (name === assertionNote && Object(data).state === 'broken');

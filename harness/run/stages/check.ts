@@ -27,6 +27,7 @@ import type { History, NodeId } from '../../core/model/types.ts';
 import { type Checker, unknown, type Verdict } from '../../core/model/verdict.ts';
 import { selfCheckVerdicts } from '../../core/self-checks/verdicts.ts';
 import { checkedPart } from '../../core/test/points.ts';
+import { addWitnesses, witnessesIn } from '../../core/test/witnesses.ts';
 import { defined } from '../../core/util/defined.ts';
 import { errorMessage, HarnessError } from '../../core/util/errors.ts';
 import { crashesOf, crashVerdicts, withForcedStops } from '../crashes.ts';
@@ -78,11 +79,17 @@ export function check(
   const endedEarly = interrupted || stoppedAt !== undefined;
   const tooLittle = noFault ?? (endedEarly ? undefined : whyTooLittle(config, { history, ...checked, isExhausted }));
   const vacuous =
-    problems.length + gaps.length === 0 ? vacuityOf(checked.verdicts, tooLittle, isApplication(history)) : undefined;
+    problems.length + gaps.length === 0
+      ? vacuityOf(checked.verdicts, tooLittle, {
+          isApplication: isApplication(history),
+          isService: scenario.acceptedCrashes !== undefined,
+        })
+      : undefined;
   const warnings = [...problems, ...gaps, ...(tooLittle === undefined ? [] : [tooLittle])];
 
   const hasFailed = checked.anomalies.length > 0 && script === undefined;
   const earlyEnd = hasFailed ? earlyEndOf(history, scenario, stoppedAt !== undefined) : undefined;
+  const witnesses = addWitnesses([...witnessesIn(history), ...checked.verdicts.flatMap((one) => one.witnesses ?? [])]);
   const { world, hash, trail, sabotaged } = performed;
   return {
     seed,
@@ -95,6 +102,7 @@ export function check(
     ...defined({ vacuous, stoppedAt, hash, sabotaged, served: successShare(history) }),
     ...defined({ earlyEnd, continuation: config.changed?.continuation }),
     ...defined({ exemptions: exemptionsIn(decisive, checked.verdicts, config) }),
+    ...(witnesses.length > 0 && { witnesses: witnesses.map((one) => ({ ...one, seen: Math.min(1, one.seen) })) }),
     ...(trail.length === 0 ? {} : { marks: [...new Set(trail)].sort() }),
     ...(world === 'sim' && !isSystem(target) ? { faultPairs: faultPairsOf(history, roles) } : {}),
   };

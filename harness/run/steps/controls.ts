@@ -122,6 +122,10 @@ export function controlsOf(options: StepsOptions): StepControls {
       await (await inject(hookFault, call)).heal();
       return hooks.outcomes.get(call) ?? { type: 'info', error: 'no answer' };
     },
+    mayBeOutOfService() {
+      const { mayRefuse, mayStayDown } = options.steps ?? {};
+      return [mayRefuse, mayStayDown].flatMap((nodesIn) => nodesIn?.(recorder.soFar()) ?? []);
+    },
     observe(node, state) {
       if (!isOver()) recorder.observe({ at: now(), node, ...state });
     },

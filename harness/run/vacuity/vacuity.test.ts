@@ -7,8 +7,9 @@ import type { NodeFactory } from '../../core/model/node.ts';
 import type { Scenario, WorkloadPlan } from '../../core/model/target.ts';
 import type { Completion, History } from '../../core/model/types.ts';
 import { abstained } from '../../core/model/verdict.ts';
+import { decide } from '../../core/test/decide.ts';
 import { testOf } from '../../core/test/test.ts';
-import { conclude } from '../../suite/results/conclude.ts';
+import { concernsOfSeeds, describePass } from '../../suite/results/conclude.ts';
 import { nemeses, notebook, scenario, workloads } from '../notebook.fixture.ts';
 import { answering, quiet, run, withClient } from '../run.fixture.ts';
 import type { RunConfig } from '../run.ts';
@@ -212,17 +213,11 @@ describe('across seeds', () => {
     vacuous: 'no fault was injected',
   };
   const control = testOf({ name: 'c', about: '', scenario });
-  const concluded = (count: number) =>
-    conclude(
-      control,
-      {
-        tried: 10,
-        failed: [],
-        alarmed: [],
-        inconclusive: Array.from({ length: count }, () => vacuous),
-      },
-      { interrupted: false },
-    );
+  function concluded(count: number) {
+    const runs = { tried: 10, failed: [], alarmed: [], inconclusive: Array.from({ length: count }, () => vacuous) };
+    const { outcome, cause } = decide([...concernsOfSeeds(control, runs, { interrupted: false })]);
+    return { outcome, because: cause?.because ?? describePass(control, runs, { interrupted: false }) };
+  }
 
   test('a few vacuous runs are left out of the count', () => {
     expect(concluded(3)).toEqual({

@@ -69,20 +69,18 @@ export function withSubstitutions(verdicts: readonly Verdict[], { events }: Hist
  *
  * @param idle the result of `whyNoFault` or `whyTooLittle`
  * @param isApplication what its actions and invariants leave open may be a rare bug, which other seeds must not outvote
+ * @param isService so may a user's service that has served too little, or has stopped serving
  */
 export function vacuityOf(
   verdicts: readonly Verdict[],
   idle: string | undefined,
-  isApplication = false,
+  { isApplication = false, isService = false } = {},
 ): string | undefined {
   if (together(verdicts) === 'invalid') return undefined;
   if (isApplication && verdicts.some(({ checker, valid }) => checker !== 'serving' && valid === 'unknown'))
     return undefined;
-  return (
-    whyNoSituation(verdicts) ??
-    idle ??
-    verdicts.find(({ checker, valid }) => checker === 'serving' && valid === 'unknown')?.summary
-  );
+  const unserved = verdicts.find(({ checker, valid }) => checker === 'serving' && valid === 'unknown')?.summary;
+  return whyNoSituation(verdicts) ?? idle ?? (isService ? undefined : unserved);
 }
 
 /** Why none of the requested faults was injected, or undefined if one was. */

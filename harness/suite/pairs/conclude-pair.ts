@@ -1,10 +1,11 @@
-/** Derives the outcome of a test that must fail, and combines it with that of its fixed variant. */
+/** Says whether the buggy variant of a pair has failed as it must. */
 
 import { type RunResult, runName, type Searched, whyInconclusive } from '../../core/model/finding.ts';
 import type { Sabotage } from '../../core/model/pattern.ts';
+import type { Concern } from '../../core/test/outcome.ts';
 import type { Test } from '../../core/test/test.ts';
 import { sabotageText } from '../../run/clients/sabotage.ts';
-import { type Circumstances, type Conclusion, idOf, seedsText, worstOf } from '../results/conclude.ts';
+import { type Circumstances, idOf, seedsText } from '../results/conclude.ts';
 import { bestOf, classify } from '../results/runs.ts';
 
 export interface SearchCircumstances extends Pick<Circumstances, 'interrupted' | 'single'> {
@@ -12,29 +13,23 @@ export interface SearchCircumstances extends Pick<Circumstances, 'interrupted' |
   readonly asPlanned: boolean;
 }
 
-/** If both are equally bad, the reason is that of the buggy variant. */
-export function concludePair(
-  buggy: Test,
-  searched: Searched,
-  circumstances: SearchCircumstances,
-  fixed: Conclusion,
-): Conclusion {
+export function concernsOfBuggy(buggy: Test, searched: Searched, circumstances: SearchCircumstances): Concern[] {
   const run = bestOf(searched);
   // After an interruption, the seeds that were not tried might have triggered the flaw.
-  const miss = run && !circumstances.interrupted ? whyMissed(buggy, run, searched.tried, circumstances) : undefined;
-  if (run !== undefined && miss !== undefined) return worstOf([{ ...miss, run: idOf(buggy, run) }, fixed]) ?? fixed;
-  return fixed.outcome === 'PASS' ? { ...fixed, because: passReason(buggy, run, fixed.because) } : fixed;
+  if (run === undefined || circumstances.interrupted) return [];
+  const miss = whyMissed(buggy, run, searched.tried, circumstances);
+  return miss === undefined ? [] : [{ ...miss, run: idOf(buggy, run) }];
 }
 
-const missed = (because: string): Conclusion => ({ outcome: 'FAIL', failure: 'missed', because });
-const inconclusive = (because: string): Conclusion => ({ outcome: 'INCONCLUSIVE', because });
+const missed = (because: string): Concern => ({ kind: 'missed', because });
+const inconclusive = (because: string): Concern => ({ kind: 'no-evidence', because });
 
 function whyMissed(
   test: Test,
   run: RunResult,
   count: number,
   { asPlanned, single = false }: SearchCircumstances,
-): Conclusion | undefined {
+): Concern | undefined {
   if (test.sabotage !== undefined) return whyNotDetected(test.sabotage, run, count);
   const kind = classify(run, test);
   if (kind === 'found' || (kind === 'silent' && single)) return undefined;
@@ -52,7 +47,7 @@ function whyMissed(
   return conclusion(`the buggy variant did not fail with ${expected} on ${tried}${custom}${last}`);
 }
 
-function whyNotDetected(sabotage: Sabotage, run: RunResult, tried: number): Conclusion | undefined {
+function whyNotDetected(sabotage: Sabotage, run: RunResult, tried: number): Concern | undefined {
   if (run.valid === 'invalid') return undefined;
   const { sabotaged: count = 0 } = run;
   if (count === 0) return inconclusive(`not tried: ${requirements[sabotage]}`);
@@ -70,7 +65,9 @@ const requirements: Readonly<Record<Sabotage, string>> = {
   'double-write': 'this needs a `write` effect that succeeds when it is sent again',
 };
 
-function passReason({ sabotage }: Test, run: RunResult | undefined, fixed: string): string {
+/** @param fixed describes the pass of the fixed variant */
+export function describePassOfPair({ sabotage }: Test, searched: Searched, fixed: string): string {
+  const run = bestOf(searched);
   if (run === undefined) return sabotage === undefined ? `${fixed}; the buggy variant was not run` : fixed;
   const failure = `${run.anomalies.join(', ')} on seed ${runName(run)}`;
   if (sabotage === undefined) return `the buggy variant failed with ${failure}; ${fixed}`;

@@ -14,6 +14,7 @@ import type { Anomaly } from '../../core/model/verdict.ts';
 import { measurementsOf, worstValues } from '../../core/nights/measurements.ts';
 import type { WorstValue } from '../../core/nights/model.ts';
 import { expects, type Test } from '../../core/test/test.ts';
+import { addWitnesses, type Witness } from '../../core/test/witnesses.ts';
 import { defined } from '../../core/util/defined.ts';
 import { groupsOf } from '../../core/util/groups.ts';
 import { addMarks } from '../search/coverage.ts';
@@ -73,11 +74,15 @@ export function verifiedOf(run: RunResult): Verified {
     ...worstOf(measurementsOf(run)),
     ...addedUp(valid === 'invalid' ? violationsIn(run) : []),
     ...withAll(caveatsOf(run.verdicts)),
+    ...witnessed(valid === 'unknown' ? [] : (run.witnesses ?? [])),
   };
 }
 
 const withAll = (caveats: readonly string[]): Pick<Verified, 'caveats'> =>
   caveats.length === 0 ? {} : { caveats: mergeCaveats(caveats) };
+
+const witnessed = (witnesses: readonly Witness[]): Pick<Verified, 'witnesses'> =>
+  witnesses.length === 0 ? {} : { witnesses: addWitnesses(witnesses) };
 
 const violationKey = ({ checker, anomaly }: ViolationCount): string => `${anomaly} ${checker}`;
 
@@ -125,6 +130,7 @@ export function addVerified(a: Verified, b: Verified, baseSeed?: number): Verifi
     ...worstOf([...(a.measurements ?? []), ...(b.measurements ?? [])]),
     ...addedUp([...(a.violations ?? []), ...(b.violations ?? [])]),
     ...withAll([...(a.caveats ?? []), ...(b.caveats ?? [])]),
+    ...witnessed([...(a.witnesses ?? []), ...(b.witnesses ?? [])]),
     marks: addMarks(a.marks, b.marks),
     ...(faultPairs.length === 0 ? {} : { faultPairs }),
   };

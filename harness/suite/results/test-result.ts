@@ -1,17 +1,19 @@
 /** Turns the runs of one test into its result, for a suite, a merged suite and a single run alike. */
 
 import { caveatsOf } from '../../core/faults/caveats.ts';
-import type { ResolvedRun, RunResult, TestEvidence, TestResult } from '../../core/model/finding.ts';
+import type { ResolvedRun, RunResult, TestEvidence, TestResult, Verified } from '../../core/model/finding.ts';
 import type { WorldKind } from '../../core/model/types.ts';
 import { concernsOfSearch } from '../../core/search/trials.ts';
-import { concernsOfRuns } from '../../core/test/decide.ts';
+import { concernsOfRuns } from '../../core/test/concerns.ts';
+import { type Concern, decide, isKindOfFailure } from '../../core/test/decide.ts';
 import { distinctCrashesIn } from '../../core/test/known.ts';
 import { inVariant, isPaired, type Test } from '../../core/test/test.ts';
+import { concernsOfWitnesses } from '../../core/test/witnesses.ts';
 import { defined } from '../../core/util/defined.ts';
 import { isPlanned, type Overrides } from '../../run/run-config.ts';
-import { concludePair } from '../pairs/conclude-pair.ts';
-import { concludeSearch } from '../trials/results.ts';
-import { type Circumstances, type Conclusion, conclude } from './conclude.ts';
+import { concernsOfBuggy, describePassOfPair } from '../pairs/conclude-pair.ts';
+import { concernsOfTrials, describePassOfSearch } from '../trials/results.ts';
+import { type Circumstances, concernsOfSeeds, describePass } from './conclude.ts';
 import { addVerified, bestOf, verifiedOf } from './runs.ts';
 
 /** How the runs were configured. */
@@ -23,6 +25,8 @@ export interface TestContext extends Pick<Circumstances, 'repeated' | 'single' |
   readonly guided: boolean;
   readonly baseSeed: number;
   readonly seeds: number;
+  /** Other shards may have the witnesses that these runs lack, so only their merged result needs them all. */
+  readonly isShard?: boolean;
 }
 
 /** The totals of a test's runs, and the runs that the report shows. */
@@ -32,8 +36,6 @@ export interface TestRuns extends TestEvidence, Pick<TestResult, 'shown' | 'shru
   readonly resolved?: ResolvedRun;
 }
 
-const listed: Conclusion = { outcome: 'SKIPPED', because: 'the points were only listed' };
-
 export function resultOf(runs: TestRuns, context: TestContext): TestResult {
   const { test, overrides, single, missing, known } = context;
   const { searched, verified, error, interrupted, buggy, shrunk, shown, resolved, claims, sweep, search } = runs;
@@ -42,11 +44,24 @@ export function resultOf(runs: TestRuns, context: TestContext): TestResult {
   const isContinued = all.failed.some(({ earlyEnd }) => earlyEnd?.nextEpisode !== undefined);
   const repeated = context.repeated === true || sweep !== undefined || isContinued;
   const circumstances = { interrupted, repeated, ...defined({ error, single, missing, known }) };
-  const ofRuns = search ? concludeSearch(test, search, shown, circumstances) : conclude(test, all, circumstances);
-  const own = sweep?.isListing && ofRuns.outcome === 'PASS' ? listed : ofRuns;
-  const { run, ...conclusion } = isPaired(test)
-    ? concludePair(inVariant(test, 'flawed'), searched, { ...circumstances, asPlanned: isPlanned(overrides) }, own)
-    : own;
+  const unwitnessed = missingWitnesses(runs, all, context);
+  const flawed = isPaired(test) ? inVariant(test, 'flawed') : undefined;
+  const { outcome, cause } = decide([
+    ...(flawed ? concernsOfBuggy(flawed, searched, { ...circumstances, asPlanned: isPlanned(overrides) }) : []),
+    ...(search ? concernsOfTrials(test, search, shown, circumstances) : concernsOfSeeds(test, all, circumstances)),
+    ...unwitnessed,
+  ]);
+  const ofRuns = search ? describePassOfSearch(search) : describePass(test, all, circumstances);
+  const ofPass = flawed ? describePassOfPair(flawed, searched, ofRuns) : ofRuns;
+  const conclusion =
+    sweep?.isListing && outcome === 'PASS'
+      ? { outcome: 'SKIPPED' as const, because: 'the points were only listed' }
+      : {
+          outcome,
+          ...(cause && isKindOfFailure(cause.kind) && { failure: cause.kind }),
+          because: cause?.because ?? ofPass,
+        };
+  const run = cause?.run;
   // A guided run can only be replayed from its stored history.
   const stored = run?.variant === 'flawed' ? buggy : shown;
   const canReplay = run !== undefined && (run.schedule === undefined || stored?.seed === run.seed);
@@ -69,9 +84,12 @@ export function resultOf(runs: TestRuns, context: TestContext): TestResult {
     ...(others.length > 0 && { otherAnomalies: others }),
     ...(crashes.length > 0 && { crashes }),
     ...(otherCaveats.length > 0 && { otherCaveats }),
-    ...defined({ violations: all.violations, exemptions: all.exemptions, known }),
+    ...defined({ violations: all.violations, exemptions: all.exemptions, witnesses: all.witnesses, known }),
     ...(mayBeKnown && {
-      concerns: search ? concernsOfSearch(search) : concernsOfRuns(all, test.scenario.steps?.hasEpisodes),
+      concerns: [
+        ...(search ? concernsOfSearch(search) : concernsOfRuns(all, test.scenario.steps?.hasEpisodes)),
+        ...unwitnessed,
+      ],
     }),
     inconclusive: search?.inconclusive ?? all.inconclusive.length,
     ...defined({ leastServed: verified.leastServed, faultPairs: verified.faultPairs, measurements: all.measurements }),
@@ -79,6 +97,13 @@ export function resultOf(runs: TestRuns, context: TestContext): TestResult {
     faults: searched.faults + all.faults,
     ...(Object.keys(verified.marks).length === 0 ? {} : { marks: verified.marks }),
   };
+}
+
+/** A steps file, a replay and a shrunk run play rounds that are given, and need only the witnesses of their own faults. */
+function missingWitnesses({ search }: TestRuns, { witnesses = [] }: Verified, context: TestContext): Concern[] {
+  if (context.isShard) return [];
+  const drawsRounds = context.single !== true && search?.storedNemeses === undefined;
+  return concernsOfWitnesses(witnesses.filter(({ isOfSearch }) => drawsRounds || !isOfSearch));
 }
 
 /**

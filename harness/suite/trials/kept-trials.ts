@@ -1,6 +1,5 @@
 /** Chooses the trials that a search keeps, and has each stored as soon as it has ended. */
 import type { DistinctFailure, KnownViolation, RunResult } from '../../core/model/finding.ts';
-import { hasUnansweredAudit } from '../../core/search/coverage.ts';
 import { failuresIn } from '../../core/search/failures.ts';
 import { distinctAmong, maxOtherTrials, maxUndecided, sameFailureAs } from './results.ts';
 import type { Trial } from './trial.ts';
@@ -11,13 +10,14 @@ export interface TrialStore {
   discard?(run: RunResult): void;
 }
 
+/** The sample is executed again when the search is over, so one with more operations gives way to a shorter one. */
+const shortTrial = 2000;
+
 export class KeptTrials {
   failures: DistinctFailure[] = [];
   /** The first trials without a verdict. */
   readonly undecided: RunResult[] = [];
-  /** The first trial that passed although a node may be stuck. */
-  unanswered: RunResult | undefined;
-  /** The first other trial that passed. The report shows it if there is nothing else. */
+  /** An early trial that passed. The report shows it if there is nothing else. */
   sample: RunResult | undefined;
   readonly #files: TrialStore;
   readonly #known: readonly KnownViolation[] | undefined;
@@ -34,11 +34,17 @@ export class KeptTrials {
     const { run } = trial;
     if (run.valid === 'invalid') return this.#addFailed(trial, foundAfterMs);
     if (run.valid === 'unknown' && this.undecided.length < maxUndecided) this.undecided.push(this.#files.store(trial));
-    else if (run.valid === 'valid' && this.unanswered === undefined && hasUnansweredAudit(trial.totals.coverage))
-      this.unanswered = this.#files.store(trial);
-    else if (run.valid === 'valid' && this.sample === undefined) this.sample = run;
+    else if (run.valid === 'valid') this.#addPassed(run);
     else this.#files.discard?.(run);
     return [];
+  }
+
+  #addPassed(run: RunResult): void {
+    const { sample } = this;
+    const isBetter = sample === undefined || (sample.operations > shortTrial && run.operations < sample.operations);
+    if (isBetter) this.sample = run;
+    const dropped = isBetter ? sample : run;
+    if (dropped !== undefined) this.#files.discard?.(dropped);
   }
 
   #addFailed(trial: Trial, foundAfterMs: number): DistinctFailure[] {

@@ -1,16 +1,16 @@
-/** Adds up searches, and derives their outcome. */
+/** Adds up searches, and lists what they have against a pass. */
 
 import { counted, formatCount } from '../../core/measure/format.ts';
 import type { DistinctFailure, KnownViolation, RunResult, SearchedTrials } from '../../core/model/finding.ts';
 import { keyOfFailure } from '../../core/search/failures.ts';
 import { addProgramCode } from '../../core/search/reached-code.ts';
 import { addTrials, concernsOfSearch, describeSearch, noTrials } from '../../core/search/trials.ts';
-import { decide } from '../../core/test/decide.ts';
+import { type Concern, decide } from '../../core/test/decide.ts';
 import { unacceptedIn } from '../../core/test/known.ts';
 import type { Test } from '../../core/test/test.ts';
 import { groupsOf } from '../../core/util/groups.ts';
 import { seedText } from '../../core/util/random.ts';
-import { type Circumstances, type Conclusion, idOf, outcomeOfError, worstOf } from '../results/conclude.ts';
+import { type Circumstances, idOf, kindOfError } from '../results/conclude.ts';
 
 /** How many further trials of a failure are stored, and how many trials without a verdict. */
 export const maxOtherTrials = 4;
@@ -73,21 +73,21 @@ export function mergeSearches(
   };
 }
 
-export function concludeSearch(
+export function concernsOfTrials(
   test: Test,
   search: SearchedTrials,
   shown: RunResult | undefined,
   { error, interrupted, missing }: Circumstances,
-): Conclusion {
+): Concern[] {
   const cited = shown && { run: idOf(test, shown) };
-  const problems: Conclusion[] = [];
+  const problems: Concern[] = [];
   if (error !== undefined) {
     // `replay --seed` would not play a trial.
     const hint =
       error.run && !search.storedNemeses
         ? ` A search with --seed ${seedText(error.run.seed)} begins with this trial, unless earlier trials have shaped it.`
         : '';
-    problems.push({ outcome: outcomeOfError(error), because: `${error.message}${hint}` });
+    problems.push({ kind: kindOfError(error), because: `${error.message}${hint}` });
   }
   if (search.failed > 0) {
     const counts = search.failures.map(({ anomaly, trials }, position) => {
@@ -95,14 +95,18 @@ export function concludeSearch(
       return `${formatCount(trials)} with ${isRepeated ? 'another ' : ''}${anomaly}`;
     });
     const because = `${formatCount(search.failed)} of ${counted(search.trials, 'trial')} failed: ${counts.join(', ')}`;
-    problems.push({ outcome: 'FAIL', failure: 'violation', because, ...cited });
+    problems.push({ kind: 'violation', because, ...cited });
   }
-  const { doubts, gaps } = decide(concernsOfSearch(search));
+  const { doubts } = decide(concernsOfSearch(search));
   const files = (search.undecided ?? []).flatMap(({ file }) => file ?? []);
   const stored = files.length < 2 ? '' : `. The first are stored as ${files.join(', ')}`;
   const undecided = doubts.map((doubt) => `${doubt}${stored}`);
   const reasons = [interrupted ? `interrupted: ${describeSearch(search)}` : [], missing ?? [], undecided].flat();
-  for (const because of reasons) problems.push({ outcome: 'INCONCLUSIVE', because, ...cited });
-  const partial = gaps.length === 0 ? '' : `. Partial: ${gaps.join('; ')}`;
-  return worstOf(problems) ?? { outcome: 'PASS', because: `${describeSearch(search)}${partial}` };
+  for (const because of reasons) problems.push({ kind: 'no-evidence', because, ...cited });
+  return problems;
+}
+
+export function describePassOfSearch(search: SearchedTrials): string {
+  const { gaps } = decide(concernsOfSearch(search));
+  return gaps.length === 0 ? describeSearch(search) : `${describeSearch(search)}. Partial: ${gaps.join('; ')}`;
 }

@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import { seconds } from '../../core/model/define.ts';
 import type { RunResult, SearchedTrials, Shard } from '../../core/model/finding.ts';
 import { invalid } from '../../core/model/verdict.ts';
-import { unansweredAuditOf } from '../../core/search/coverage.ts';
 import { noTrials, type TrialTotals } from '../../core/search/trials.ts';
+import { decide } from '../../core/test/decide.ts';
 import { defined } from '../../core/util/defined.ts';
 import type { SimOptions } from '../runners/session.ts';
-import { concludeSearch, mergeSearches } from './results.ts';
+import { concernsOfTrials, describePassOfSearch, mergeSearches } from './results.ts';
 import { searchByTrials, type TrialRunner } from './search.ts';
 
 type Draft = Partial<TrialTotals> & {
@@ -82,7 +82,12 @@ async function searchOf(
     shard,
   );
   const search = runs.search as SearchedTrials;
-  return { search, stored: [...stored], ...concludeSearch(job.test, search, runs.shown, runs) };
+  return { search, stored: [...stored], ...conclude(search, runs.shown) };
+}
+
+function conclude(search: SearchedTrials, shown?: RunResult) {
+  const { outcome, cause } = decide(concernsOfTrials(job.test, search, shown, { interrupted: false }));
+  return { outcome, because: cause?.because ?? describePassOfSearch(search) };
 }
 
 const listOf = (search: SearchedTrials | undefined) =>
@@ -175,17 +180,6 @@ test('a trial without a verdict is stored, and a shard that passes does not outv
   const [doubtful, passing] = [await searchOf([{}, undecided, {}]), await searchOf([{}, {}, {}])];
   expect([doubtful.stored, passing.outcome]).toEqual([[11], 'PASS']);
   const merged = mergeSearches([passing.search, doubtful.search], []) as SearchedTrials;
-  expect(concludeSearch(job.test, merged, undefined, { interrupted: false }).outcome).toBe('INCONCLUSIVE');
+  expect(conclude(merged).outcome).toBe('INCONCLUSIVE');
   expect(merged.undecided?.map(({ seed }) => seed)).toEqual([11]);
-});
-
-test('the first trial in which a node may be stuck is stored and named, also by merged shards', async () => {
-  const stuck = { coverage: { ...noTrials.coverage, goals: { [unansweredAuditOf('n2')]: false } } };
-  const [partial, passing] = [await searchOf([{}, stuck, stuck]), await searchOf([{}, {}, {}])];
-  expect(partial.stored).toEqual([10, 11]);
-  const merged = mergeSearches([passing.search, partial.search], []) as SearchedTrials;
-  expect(concludeSearch(job.test, merged, undefined, { interrupted: false })).toMatchObject({
-    outcome: 'PASS',
-    because: expect.stringMatching(/Partial: n2 did not answer the last audit; .* is stored as 11\.jsonl$/),
-  });
 });

@@ -59,7 +59,7 @@ export interface TrialRunner extends TrialStore {
 export interface TrialRequest {
   readonly seed: number;
   readonly timeLeft: Nanos;
-  /** Absent for the first trials, and for stored rounds. */
+  /** Absent unless the trial draws rounds. */
   readonly tried?: Tried | undefined;
   /** In the simulator, a trial that passes is executed again, to see whether a failure would replay. */
   readonly twice?: boolean;
@@ -136,7 +136,10 @@ export async function searchByTrials(
     while (hasMore()) {
       const seed = seedOf(baseSeed, begun++ * shard.of + shard.index - 1);
       const twice = !hasDiffered && begun % repeatsEvery === 0;
-      const tried = plan.kind === 'timed' && totals.coverage.counts.rounds ? triedIn(totals.coverage) : undefined;
+      const tried =
+        plan.kind === 'timed' && test.scenario.steps?.hasEpisodes
+          ? triedIn(totals.coverage, verified.witnesses ?? [])
+          : undefined;
       const trial = await runner.perform({ seed, timeLeft: timeLeft(), tried, twice, ended: end.signal, heartbeat });
       if (trial === undefined) return end.abort();
       totals = addTrials(totals, trial.totals);
@@ -156,7 +159,7 @@ export async function searchByTrials(
   if (plan.kind === 'stored' && plan.isShrunk)
     totals = { ...totals, untested: [...(totals.untested ?? []), onlyShrunkSteps] };
 
-  const { undecided, unanswered } = kept;
+  const { undecided } = kept;
   const needsSample = kept.failures.length + undecided.length === 0;
   if (!needsSample && kept.sample !== undefined) runner.discard?.(kept.sample);
   const sample = needsSample && kept.sample !== undefined ? await runner.keep(kept.sample) : undefined;
@@ -175,7 +178,7 @@ export async function searchByTrials(
   }
   if (sample?.valid !== 'invalid' && sample?.unrepeatable !== undefined)
     noteUnrepeated(sample.seed, sample.unrepeatable);
-  const shown = told[0]?.run ?? undecided[0] ?? sample ?? unanswered;
+  const shown = told[0]?.run ?? undecided[0] ?? sample;
   const code = (await runner.reachedCode?.()) ?? [];
   return {
     search: {
@@ -185,7 +188,6 @@ export async function searchByTrials(
       growth: [growth],
       failures: told,
       ...(undecided.length > 0 && { undecided }),
-      ...defined({ unanswered }),
       ...(code.length > 0 && { code }),
     },
     verified: { ...verified, tried: totals.trials, failed: [...new Set(told.map(({ run }) => run))].map(withoutFiles) },
@@ -199,8 +201,11 @@ function needsOf(
   plan: SearchPlan,
   { scenario: { steps, leastSuccess = defaultLeastSuccess } }: SimOptions['test'],
 ): Pick<SearchedTrials, 'needs' | 'storedNemeses'> {
-  if (plan.kind === 'stored')
-    return { needs: { successes: 1, fault: plan.nemeses.length > 0 }, storedNemeses: plan.nemeses };
+  if (plan.kind === 'stored') {
+    // Shrinking may have dropped all steps. A steps file without any tests nothing.
+    const isEmpty = !plan.isShrunk && plan.rounds.every((round) => round.steps.length === 0);
+    return { needs: { successes: 1, fault: plan.nemeses.length > 0 || isEmpty }, storedNemeses: plan.nemeses };
+  }
   // A run without rounds decides by itself whether it has seen enough.
   if (!steps?.hasEpisodes) return { needs: { successes: 0, fault: false } };
   return { needs: { successes: minSuccesses, fault: steps.nemeses.length > 0, share: leastSuccess } };

@@ -5,7 +5,6 @@ import { formatCount } from '../../core/measure/format.ts';
 import type { RunResult, Verified } from '../../core/model/finding.ts';
 import { isSystem } from '../../core/model/target-kinds.ts';
 import type { TrialProbes } from '../../core/model/world.ts';
-import { hasUnansweredAudit } from '../../core/search/coverage.ts';
 import { relevantNames } from '../../core/test/known.ts';
 import { expects, mustPass } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
@@ -199,7 +198,7 @@ async function executeTrial(context: Context, task: TaskOf<'trial'>): Promise<Ta
   const isPeer = run.hash !== undefined && run.valid !== 'unknown';
   const effort = !isPeer ? undefined : budget?.effortOf(history);
   const played = trialOf(run, history);
-  const mayBeStored = run.valid !== 'valid' || hasUnansweredAudit(played.totals.coverage);
+  const mayBeStored = run.valid !== 'valid';
   const evidence = mayBeStored && { run: { ...run, history }, logs: readLogs() };
   return { kind: 'trial', ...played, ...evidence, ...defined({ effort, hits: codeWatch?.hits() }) };
 }

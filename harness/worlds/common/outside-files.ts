@@ -31,4 +31,4 @@ export type FileUse = keyof typeof uses;
 
 /** Numbers and hexadecimal IDs become `*`, so that the text is the same in every run. */
 export const outsideCaveat = (path: string, use: FileUse = 'read'): string =>
-  `disk faults did not reach \`${path.replace(/[\da-f]{8}[\da-f-]*(?<!-)|\d+/g, '*')}\`, which is outside the \`dataFolder\` and ${uses[use]}`;
+  `disk faults did not reach \`${path.replace(/[\da-f]{8}[\da-f-]*(?<!-)|\d+/g, '*')}\`, which is outside the \`dataFolder\` and ${uses[use]} (if it holds no data, list it under \`ignore\` in \`programs\`)`;

@@ -12,7 +12,8 @@ import { hooksByName } from '../parts/hooks.ts';
 import { promisedDamages, unpromisedDamages } from '../parts/minority.ts';
 import { strandWrites } from './scenarios/elections.ts';
 import { type Group, snapshotHooks } from './scenarios/group.ts';
-import { askLeader } from './scenarios/split-brain.ts';
+import { askLeader, strandLeaderInPast } from './scenarios/split-brain.ts';
+import { aimsOf, callsOf, faultsOfPromises } from './witnesses.ts';
 
 const healsWithoutCommitShare = 0.3;
 /** A group may refuse writes during a transfer, so it gets this many election timeouts between two. */
@@ -72,7 +73,10 @@ function faultChoices(group: Group, transfers: Transfers): FaultChoice[] {
     })),
   );
   const others = cluster.nodes.filter((node) => !clientNodes.includes(node));
-  const setClockBack = () => tryInject('clock', { target: leader(), direction: 'backwards' });
+  /** Only a leader that has been replaced can show that it trusts a lease for too long. */
+  async function setClockBack(): Promise<undefined> {
+    if (cluster.can.has('clock')) await transfers.suspendedFor(() => strandLeaderInPast(group));
+  }
   return [
     ...ofOneMember,
     ...onEach(group, crashKinds, ['all', ...others]),
@@ -116,7 +120,13 @@ export function faultsAndHooks(
     clients: clientsFor(clientNodes),
     rate: 100,
     reactsWithin: promises.electionTimeout,
-    faults: [...faultChoices(group, transfers), ...membershipChoices(group, transfers)],
+    faults: [
+      ...faultChoices(group, transfers),
+      ...membershipChoices(group, transfers),
+      ...faultsOfPromises(group, transfers),
+    ],
+    aims: aimsOf(group),
+    calls: callsOf(group),
     hooks: [
       ...snapshotHooks(group),
       ...(group.has('transfer') ? [transfers.call] : []),

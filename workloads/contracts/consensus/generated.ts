@@ -54,7 +54,7 @@ async function steps(group: Group, given: Given<Promises>): Promise<string> {
   return runSearch(group, {
     ...common,
     operate,
-    ...(given.has('watch') && { watchedNodes: group.clientNodes }),
+    ...(given.has('watch') && { watches: { nodes: group.clientNodes, write: () => group.commit() } }),
     needsSingleFaults: given.promises.failoverWithin !== undefined || given.promises.stableLeader === true,
     replicas: {
       ...common.replicas,

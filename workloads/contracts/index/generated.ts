@@ -1,6 +1,7 @@
 /** The generated history of a table with an index. */
 
 import { milliseconds } from '#harness/core/model/define';
+import type { Operation } from '#harness/core/model/types';
 import { turnsOn } from '../../search/draws.ts';
 import { onEach, survivedCrashes } from '../../search/faults.ts';
 import { runSearch } from '../../search/search.ts';
@@ -8,10 +9,9 @@ import { hooksByName, randomHook } from '../parts/hooks.ts';
 import { tryWatch } from '../parts/watches/try-out.ts';
 import { rebuildHookOf } from './rebuild-hook.ts';
 import { rows, scenario } from './scenarios/table.ts';
+import { longText, promiseTestsOf, takesLongTexts } from './witnesses.ts';
 
 const shares = { searches: 0.15, reads: 0.1, bulks: 0.03, hotRows: 0.7, roundsWithRebuilds: 0.4, longTexts: 0.03 };
-/** A text is as long as its number says. */
-const longText = { from: 1000, to: 40_000 };
 const hotRows = rows.slice(0, 4);
 
 export const generated = scenario({
@@ -32,14 +32,17 @@ export const generated = scenario({
       return countsUp ? (rows[position++ % rows.length] as string) : random.pick(rows);
     }
     const { header } = table.soFar();
-    // An index needs equal numbers, and a watch distinct ones.
-    const hasLongTexts = !['find', 'range', 'watch'].some(table.has) && turnsOn(random);
+    const hasLongTexts = takesLongTexts(table) && turnsOn(random);
     // A rebuild repairs the index, so the opening burst and most rounds have none. Most trials have only one round.
     let mayRebuild = header.changed?.isTrial === true && random.chance(shares.roundsWithRebuilds);
     const targets = ['all', ...(service.nodes.length > 1 ? service.nodes : [])];
-    if (table.has('watch')) await tryWatch(table, () => table.succeed(table.newWrite(nextKey())));
+    const write = (): Promise<Operation> => table.succeed(table.newWrite(nextKey()));
+    if (table.has('watch')) await tryWatch(table, write);
+    const { calls, aims, faults } = promiseTestsOf(table);
     return runSearch(table, {
-      ...(table.has('watch') && { watchedNodes: table.clientNodes }),
+      ...(table.has('watch') && { watches: { nodes: table.clientNodes, write } }),
+      calls,
+      aims,
       operate() {
         if (table.has('find') && random.chance(shares.searches)) return ask(random.pick(table.searches));
         if (random.chance(shares.reads)) return ask({ action: 'read', key: random.pick(rows), input: null });
@@ -49,7 +52,7 @@ export const generated = scenario({
         return table.change(nextKey(), deleteShare);
       },
       rate: 100,
-      faults: onEach(table, survivedCrashes(promises), targets),
+      faults: [...onEach(table, survivedCrashes(promises), targets), ...faults],
       hooks: randomHook(table, rebuildHookOf(table)).map((rebuild) => async () => mayRebuild && rebuild()),
       reactsWithin: milliseconds(service.nodes.length > 1 ? 1000 : 300),
       crashes: {
@@ -60,7 +63,7 @@ export const generated = scenario({
       async verify() {
         await table.finishRebuild();
         await table.compare();
-        await table.succeed(table.newWrite(nextKey()));
+        await write();
         mayRebuild = random.chance(shares.roundsWithRebuilds);
       },
     });

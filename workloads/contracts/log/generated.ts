@@ -16,6 +16,7 @@ import { membershipHooks } from '../parts/replicas/membership.ts';
 import { entriesOf } from './rules/records.ts';
 import { failoverTimeOf, replicaFaults } from './scenarios/failover.ts';
 import { type Log, scenario } from './scenarios/scenario.ts';
+import { promiseTestsOf } from './witnesses.ts';
 
 const shares = { polls: 0.15, repeats: 0.1 };
 /** A page may hold all later records, so only the end of the run reads further back than this many offsets. */
@@ -48,12 +49,15 @@ export const generated = scenario({
     const crashes = onEach(log, survivedCrashes(promises), ['all']).map((choice) =>
       choice.kind === 'power' && !promises.repairsTornWrites ? gate.betweenCalls(choice) : choice,
     );
+    const { faults, ...promiseTests } = promiseTestsOf(log);
     return runSearch(log, {
+      ...promiseTests,
       operate: (client, route) => gate.pass(() => operate(client, route)),
       clients: clientsFor(log.clientNodes),
       rate: 60,
       faults: [
         ...crashes,
+        ...faults.map(gate.betweenCalls),
         ...(promises.survives === 'nothing' ? [] : killingEachTier(log)),
         ...(promises.failsOver ? replicaFaults(log) : []),
       ],
@@ -133,8 +137,9 @@ function createGate({ sleep }: StepControls) {
       open++;
       return call().finally(() => open--);
     },
-    betweenCalls: ({ kind, inject }: FaultChoice): FaultChoice => ({
-      kind,
+    betweenCalls: ({ inject, ...choice }: FaultChoice): FaultChoice => ({
+      ...choice,
+      restarts: false,
       async inject() {
         isClosed = true;
         while (open > 0) await sleep(pollInterval);

@@ -4,8 +4,8 @@ import { formatCount, formatDuration } from '#harness/core/measure/format';
 import { followingDiscovery } from '#harness/core/model/stack/discovery';
 import { stubNotes } from '#harness/core/model/stack/stub';
 import type { ClientFactory, Connection } from '#harness/core/model/target';
-import type { Completion, Invocation, Json, Nanos } from '#harness/core/model/types';
-import { abstained, type Checker, unknown } from '#harness/core/model/verdict';
+import type { Completion, History, Invocation, Json, Nanos, Operation } from '#harness/core/model/types';
+import { abstained, type Checker, invalid, unknown } from '#harness/core/model/verdict';
 import { HarnessError, Refusal } from '#harness/core/util/errors';
 import { refuseOutput } from '#harness/service/client-program/definition';
 import { contextOf } from '#harness/service/context';
@@ -16,6 +16,7 @@ import { describeThrown, isProgrammingError } from '#harness/service/thrown';
 import type { ContractCall } from './client.ts';
 import { declined } from './completions.ts';
 import type { Call, FunctionRule, Plan } from './definition.ts';
+import { endOf, errorOf } from './history.ts';
 import { askProgram, type ProgramFunction } from './sessions/program.ts';
 import type { InSession } from './sessions/sessions.ts';
 import { performStream } from './stream.ts';
@@ -168,16 +169,34 @@ function createShapeCheck(): ShapeCheck {
   };
 }
 
-/** A result that no checker could read may have been the wrong one. */
-export const usableResults: Checker = {
+/**
+ * A result that no checker could read may have been the wrong one. It certainly was if a read has returned plain data: an object may be
+ * the service's way to report an error, and a function may throw for any reason. Damaged files may explain it, too.
+ */
+export const usableResults = (mayBeDamaged: (history: History) => boolean): Checker => ({
   name: 'results',
-  check({ operations, events }) {
+  check(history) {
+    const { operations, events } = history;
     if (events.some(({ name }) => name === stubNotes.full))
       return unknown('results', 'the stubs got too many requests to record');
-    const errors = operations.flatMap(({ completion }) =>
-      completion.type !== 'ok' && completion.notes?.unusable ? [completion.error] : [],
+    const unusable = operations.filter(({ completion }) => completion.notes?.unusable);
+    const [first] = unusable;
+    if (first === undefined) return abstained('results', 'every result had the right shape');
+    const corrupt = mayBeDamaged(history) ? undefined : unusable.find(isCorruptRead);
+    if (corrupt === undefined)
+      return unknown(
+        'results',
+        `${formatCount(unusable.length)} of the results could not be checked: ${errorOf(first.completion)}`,
+      );
+    const because = `Unexpected value: ${errorOf(corrupt.completion)}. Earlier results had that shape.`;
+    return invalid(
+      'results',
+      [{ name: 'unexpected-value', because, operations: [corrupt.index], at: endOf(corrupt) }],
+      because,
     );
-    if (errors.length === 0) return abstained('results', 'every result had the right shape');
-    return unknown('results', `${formatCount(errors.length)} of the results could not be checked: ${errors[0]}`);
   },
-};
+});
+
+/** Only a read can `fail` with a result. */
+const isCorruptRead = ({ completion: { type, output } }: Operation): boolean =>
+  type === 'fail' && (typeof output === 'string' || typeof output === 'number' || Array.isArray(output));

@@ -4,7 +4,7 @@ import { commonestError } from '#harness/core/measure/serving';
 import { milliseconds, seconds } from '#harness/core/model/define';
 import type { StepControls } from '#harness/core/model/steps';
 import type { Invocation, Nanos, NodeId, Operation } from '#harness/core/model/types';
-import { HarnessError, Refusal } from '#harness/core/util/errors';
+import { Refusal } from '#harness/core/util/errors';
 import { groupsOf } from '#harness/core/util/groups';
 import { likelyStatusOf } from './completions.ts';
 import { errorOf } from './history.ts';
@@ -39,7 +39,7 @@ export async function untilWorks(controls: StepControls, action: string, extra: 
   return success ?? neverWorked(controls, action, attempts());
 }
 
-/** Timeouts may come from a busy host. Anything else would be the same in every scenario. */
+/** A timeout may come from a busy host, and a server error needs a report with the logs. Anything else is a mistake in the config. */
 function neverWorked({ giveUp }: StepControls, action: string, attempts: readonly Operation[]): never {
   const problem = `\`${action}\` never succeeded, even without faults (${commonestError(attempts)})`;
   const isSlow = attempts.length === 0 || attempts.some(({ completion }) => hasErrorKind(completion, 'timeout'));
@@ -48,9 +48,7 @@ function neverWorked({ giveUp }: StepControls, action: string, attempts: readonl
     (a, b) => b.length - a.length,
   );
   const status = commonest && likelyStatusOf(commonest[0].completion);
-  // A server error is an ordinary regression, which needs a report with the logs.
-  if (status !== undefined && status >= 500)
-    throw new HarnessError({ code: 'broken', message: `The operation ${problem}.`, hint: "See the service's log." });
+  if (status !== undefined && status >= 500) return giveUp(problem);
   const hint =
     status === 202
       ? 'If that status means that it took effect, give the service `http: { trustAccepted: true }`.'

@@ -3,7 +3,6 @@
 import { milliseconds, seconds } from '#harness/core/model/define';
 import type { InjectedFault } from '#harness/core/model/steps';
 import type { NodeId, Operation } from '#harness/core/model/types';
-import { groupsOf } from '#harness/core/util/groups';
 import { compareReplicas, readsToAudit } from '../../search/audit.ts';
 import { turnsOn } from '../../search/draws.ts';
 import { aimedAt, type FaultChoice, nemesesOfReplicas, onEach } from '../../search/faults.ts';
@@ -18,6 +17,7 @@ import { backoffOf } from './rules/catch-up.ts';
 import { firstClaimsOf } from './rules/primaries.ts';
 import { promote, writeAtPrimary } from './scenarios/failovers.ts';
 import { compare, type ReplicaSet, scenario } from './scenarios/replica-set.ts';
+import { lossesOfPrimary, promiseTestsOf } from './witnesses.ts';
 
 /** What the clients know. */
 interface Routing {
@@ -48,12 +48,14 @@ export const generated = scenario({
     const routing: Routing = { primary, former: undefined, isHeld: false, inFlight: 0 };
     let verifiedAt = 0;
     const replicas = replicasOf(set, routing);
+    const faults = faultChoices(set, routing);
     return runSearch(set, {
+      ...promiseTestsOf(set, faults, () => set.entryOf(routing.primary)),
       operate: createLoad(set, routing),
       clients: clientsFor(set.members),
       rate: 80,
       reactsWithin: seconds(1),
-      faults: faultChoices(set, routing),
+      faults,
       hasLastingFaults: !promises.rejoins,
       hooks: [],
       replicas,
@@ -119,25 +121,17 @@ function createLoad(set: ReplicaSet, routing: Routing): Generation['operate'] {
 const replicasBeside = ({ faultRandom, members }: ReplicaSet, primary: NodeId): NodeId[] =>
   faultRandom.shuffle(members.filter((node) => node !== primary));
 
-/**
- * Without `rejoins`, a member may restart in the role that its config file gives it. So members restart only under the first
- * primary, which stays until each kind of restart has had its turn.
- */
+/** Without `rejoins`, a member may restart in the role that its config file gives it. So members restart only under the first primary. */
 function faultChoices(set: ReplicaSet, routing: Routing): FaultChoice[] {
-  const { promises, cluster, members, gateways, faultRandom: random } = set;
+  const { promises, cluster, members, gateways } = set;
   const ofMembers = [...replicaChoices(set, routing), ...primaryChoices(set, routing)];
   // Losing what decides on failovers may cause one, after which the former primary must rejoin by itself.
   const others = promises.rejoins ? cluster.nodes.filter((node) => !members.includes(node)) : gateways;
   const ofOthers = onEach(set, ['pause', 'kill'], others);
   if (promises.rejoins) return [...ofMembers, ...ofOthers];
   const isRestart = ({ kind, restarts }: FaultChoice): boolean => restarts === true || kind === 'restart';
-  const restartsDue = groupsOf(ofMembers.filter(isRestart), ({ kind }) => kind).map((ofKind) => random.pick(ofKind));
-  async function inject(drawn: FaultChoice): Promise<InjectedFault | undefined> {
-    const replacesPrimary = drawn.kind === 'failover' || drawn.kind === 'switchover';
-    const choice = replacesPrimary ? (restartsDue.pop() ?? drawn) : drawn;
-    if (!isRestart(choice)) return choice.inject();
-    return wasPrimaryReplaced(set) ? undefined : choice.inject();
-  }
+  const inject = async (choice: FaultChoice): Promise<InjectedFault | undefined> =>
+    isRestart(choice) && wasPrimaryReplaced(set) ? undefined : choice.inject();
   return [...ofMembers.map((choice) => ({ ...choice, inject: () => inject(choice) })), ...ofOthers];
 }
 
@@ -162,8 +156,7 @@ function primaryChoices(set: ReplicaSet, routing: Routing): FaultChoice[] {
   const failsOverByItself = promises.failoverWithin !== undefined && !has('promote');
   const choices: FaultChoice[] = [];
   if (canRejoin) {
-    for (const kind of ['kill', 'partition'])
-      choices.push({ kind: 'failover', inject: () => failOver(set, routing, kind) });
+    for (const kind of lossesOfPrimary) choices.push({ kind: 'failover', inject: () => failOver(set, routing, kind) });
   }
   if (promises.toleratesRestart && (canRejoin || !failsOverByItself))
     choices.push({ kind: 'restart', inject: () => restart(set, routing) });

@@ -18,6 +18,7 @@ export const fewAbilities: Abilities = {
   upgradedNodes: 0,
   toleratesRollback: false,
   stoppedNodes: 0,
+  wanted: [],
   tried: {},
   hooks: [],
 };

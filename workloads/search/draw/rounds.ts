@@ -5,11 +5,13 @@ import type { Random } from '#harness/core/util/random';
 import type { Abilities } from '../abilities.ts';
 import { pickOrLeastTried, weighted } from '../draws.ts';
 import { burst } from '../load.ts';
+import type { Wanted } from '../witnesses/witnesses.ts';
 import { faultKinds, faultsOfPrimary, longOutages, lostPrimaries, singleFaults } from './faults.ts';
 import { interruptions } from './interruptions.ts';
 import type { RoundKind } from './kind.ts';
 import { busyAbsences, operationKinds } from './operations.ts';
 import { after, drawSwarm } from './swarm.ts';
+import { kindFor, kindsFor, plainUpgrade, stillWanted, wantedInTrial } from './wanted.ts';
 
 /**
  * The share of long trials, and their number of rounds. Short trials shrink well, but some bugs need an old cluster.
@@ -20,6 +22,8 @@ const turnsBeforeLastingFaults = 2;
 const weightOfNeededSingleFaults = 30;
 /** A search of a real server has about a hundred trials, of which the weights would give most kinds only two. */
 const firstTrials = { ofEachKind: 8, share: 0.5 };
+/** The shares of trials that begin with an upgrade or a crash of all nodes, because a bug may be only in the new release or after a recovery. */
+const laterStarts = { upgraded: 0.25, restarted: 0.1 };
 const hookIntervalsMs = [100, 300, 1000];
 
 /** All kinds, in the order in which a long run first plays them. A single fault is the easiest to understand. */
@@ -38,22 +42,55 @@ export function firstKinds(abilities: Abilities): RoundKind[] {
   return [...Array.from({ length: turnsBeforeLastingFaults }, () => others).flat(), ...kinds];
 }
 
-/** The endless rounds of a long run: a burst, each kind once, and then each by its weight. */
+/**
+ * The witnesses with which a long run begins. The new release comes after the first round of each kind, of which one is an upgrade
+ * under faults. But an upgrade may be impossible after a lasting fault.
+ */
+export function openingKinds(abilities: Abilities): RoundKind[] {
+  const stages: Wanted['stage'][] = abilities.hasLastingFaults ? ['old', 'new'] : ['old'];
+  return kindsFor(stillWanted(abilities).filter(({ stage }) => stages.includes(stage)));
+}
+
+/** Draws the rounds for these witnesses. */
+export const drawWanted = (abilities: Abilities, random: Random, wanted: readonly Wanted[]): Round[] =>
+  kindsFor(wanted).map(createDrawer(abilities, random));
+
+/** The endless rounds of a long run: a burst, the witnesses, each kind once, and then each by its weight. */
 export function* drawRounds(abilities: Abilities, random: Random, burstMs: number): IterableIterator<Round> {
   const drawRound = createDrawer(abilities, random);
+  const laterStages: Wanted['stage'][] = abilities.hasLastingFaults ? ['last'] : ['new', 'last'];
   yield drawBurst(abilities, random, burstMs);
-  yield* firstKinds(abilities).map(drawRound);
+  yield* [...openingKinds(abilities), ...firstKinds(abilities)].map(drawRound);
+  yield* kindsFor(stillWanted(abilities).filter(({ stage }) => laterStages.includes(stage))).map(drawRound);
   const cycle = weighted(possibleKinds(abilities), ({ weight }) => weight);
   for (;;) yield* cycle.length === 0 ? [drawBurst(abilities, random, burstMs)] : random.shuffle(cycle).map(drawRound);
 }
 
 /** The rounds of short trials, one after another on one cluster. */
 export function* drawTrialsInARow(abilities: Abilities, random: Random, burstMs: number): IterableIterator<Round> {
-  for (;;) yield* drawTrial(abilities, random, burstMs);
+  yield* drawWanted(abilities, random, wantedInTrial(abilities, random));
+  for (;;) yield* drawFreeTrial(abilities, random, burstMs);
 }
 
-/** The rounds of one trial on a fresh cluster. */
+/** The rounds of one trial on a fresh cluster. Missing witnesses come first. */
 export function drawTrial(abilities: Abilities, random: Random, burstMs: number): Round[] {
+  const own = random.split('witnesses');
+  const wanted = wantedInTrial(abilities, own);
+  if (wanted.length > 0) return drawWanted(abilities, own, wanted);
+  const rounds = drawFreeTrial(abilities, random, burstMs);
+  return [...drawLaterStart(abilities, own, rounds), ...rounds];
+}
+
+function drawLaterStart(abilities: Abilities, random: Random, rounds: readonly Round[]): Round[] {
+  const drawRound = createDrawer(abilities, random);
+  const hasUpgrade = rounds.some(({ steps }) => steps.some(({ move }) => move.do === 'upgrade'));
+  if (abilities.moves.includes('upgrade') && !hasUpgrade && random.chance(laterStarts.upgraded))
+    return [drawRound(plainUpgrade)];
+  const crash = abilities.wanted.find(({ means }) => means.do === 'fault' && means.hitsAll);
+  return crash !== undefined && random.chance(laterStarts.restarted) ? [drawRound(kindFor(crash.means))] : [];
+}
+
+function drawFreeTrial(abilities: Abilities, random: Random, burstMs: number): Round[] {
   const drawRound = createDrawer(abilities, random);
   const kinds = weighted(possibleKinds(abilities), (kind) =>
     kind === singleFaults && abilities.needsSingleFaults ? weightOfNeededSingleFaults : kind.trials.weight,

@@ -43,7 +43,7 @@ export async function bringBack({ round, search, step, nodes, tell }: MoveContex
   );
   if (ending.length === 0) return;
   // After any other trigger, the moment matters.
-  if (step.trigger.on === 'time' && search.generation.watchedNodes !== undefined)
+  if (step.trigger.on === 'time' && search.generation.watches !== undefined)
     await search.watchers.moveTo(search, runningAmong(ending));
   tell(describeEnds(ending));
   await endDisruptions(round, ending);

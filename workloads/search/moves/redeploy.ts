@@ -34,12 +34,16 @@ export async function upgrade(context: MoveContext, { back }: MoveOf<'upgrade'>)
   const node = nextToStop(context, waiting);
   if (node === undefined) return;
   tell(`${nameOf(search, [node])} is stopped, and starts again from the ${back ? 'old' : 'new'} release`);
+  search.releases.change(search.now());
   const outages = await takeAway(round, [node], 'stop');
   if (back) changesOf(search, node).delete('upgrade');
   else changesOf(search, node).add('upgrade');
   await search.cluster.redeployment?.apply?.(node, [...changesOf(search, node)]);
   await endDisruptions(round, outages);
-  if (isComplete()) search.tally.count('upgrades', 'of all nodes');
+  if (isComplete()) {
+    search.tally.count('upgrades', 'of all nodes');
+    search.releases.complete(search.now());
+  }
   if (back) search.tally.count('upgrades', 'rolled back at a node');
 }
 

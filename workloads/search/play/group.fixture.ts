@@ -1,4 +1,5 @@
 /** A group of three with a leader, as the player sees it. Its time passes only in `sleep`. */
+
 import { historyOf } from '#checkers/lib/history.fixture';
 import { seconds } from '#harness/core/model/define';
 import {
@@ -12,6 +13,7 @@ import {
 import { createRandom } from '#harness/core/util/random';
 import { Tally } from '../coverage.ts';
 import type { Replicas } from '../generation.ts';
+import { Releases } from '../witnesses/periods.ts';
 import { Disruptions } from './disruptions.ts';
 import type { Aftermath } from './endings/strategy.ts';
 import type { PlayState, RoundState } from './state.ts';
@@ -99,6 +101,8 @@ export function fakeGroup(flaws: Flaws = {}): FakeGroup {
     generation: { reactsWithin: seconds(1), replicas },
     leaders: { among, awaitAmong: async (some: readonly NodeId[]) => among(some), changesSince: () => [], forget() {} },
     tally: new Tally(),
+    mayBeOutOfService: () => [],
+    releases: new Releases(),
     readUntil: new Map(),
     onceRemoved: new Set(),
     soFar: () => history,

@@ -1,13 +1,16 @@
 /** Reads at the replicas what may have changed since each was last read. */
 
-import { isOk } from '#harness/core/measure/outcomes';
+import { formatDuration } from '#harness/core/measure/format';
+import { hasErrorKind, isOk } from '#harness/core/measure/outcomes';
+import { commonestError } from '#harness/core/measure/serving';
 import { milliseconds } from '#harness/core/model/define';
-import type { Nanos, NodeId } from '#harness/core/model/types';
+import type { Nanos, NodeId, Operation } from '#harness/core/model/types';
 import { groupsOf } from '#harness/core/util/groups';
 import { calledIn } from '../../lib/timeline.ts';
 import { contentOf } from '../audit.ts';
 import { catchUpTimeout, type Replicas } from '../generation.ts';
-import { awaitEndOfBackoff } from './backoff.ts';
+import { awaitEndOfBackoff, endBackoff } from './backoff.ts';
+import { failRecovery, nodesThatMustServe, recoveryLimitOf } from './no-recovery.ts';
 import { type PlayState, without } from './state.ts';
 
 const retryPause = milliseconds(200);
@@ -16,6 +19,7 @@ const retryPause = milliseconds(200);
 export async function probeReaders(search: PlayState, { readers, readNewest }: Replicas): Promise<void> {
   const reads = await Promise.all(readers.map((node) => readNewest(node)));
   search.allServeReads = reads.every(isOk);
+  search.allAnswerReads = !reads.some(isUnanswered);
 }
 
 /** Reads at all nodes that serve reads now, and resolves to those. */
@@ -31,10 +35,48 @@ export async function readServingNodes(
   const serving = asked.filter((_, position) => answers[position]);
   search.allServeReads ||= serving.length === replicas.readers.length;
   const read = await readAt(search, replicas, serving);
-  if (!search.allServeReads) return read;
-  const late = await readAfterBackoff(search, replicas, without(asked, read), start);
-  search.tally.unanswered = without(asked, [...read, ...late]);
-  return [...read, ...late];
+  const late = search.allServeReads ? await readAfterBackoff(search, replicas, without(asked, read), start) : [];
+  const served = [...read, ...late];
+  // If no node serves, the rules on outages say so.
+  if (served.length === 0) return served;
+  return [...served, ...(await awaitStragglers(search, replicas, without(asked, served)))];
+}
+
+const isUnanswered = ({ completion }: Operation): boolean =>
+  hasErrorKind(completion, 'timeout') || hasErrorKind(completion, 'unreachable');
+
+/**
+ * The others serve, so each of these nodes has `recoverWithin` to do what it did before the faults: to pass an audit, or as a follower
+ * that serves no reads, at least to refuse one. Resolves to those that were audited.
+ */
+async function awaitStragglers(search: PlayState, replicas: Replicas, nodes: readonly NodeId[]): Promise<NodeId[]> {
+  const { allServeReads, allAnswerReads, now, sleep, generation } = search;
+  const limit = recoveryLimitOf(search);
+  if (limit === 0 || !(allServeReads || allAnswerReads)) return [];
+  const start = now();
+  const audited: NodeId[] = [];
+  for (let waiting = nodesThatMustServe(search, nodes); waiting.length > 0; ) {
+    const reads = await Promise.all(waiting.map((node) => replicas.readNewest(node)));
+    const answering = waiting.filter((_, position) => !isUnanswered(reads[position] as Operation));
+    const serving = waiting.filter((_, position) => isOk(reads[position] as Operation));
+    if (allServeReads) audited.push(...(await readAt(search, replicas, serving)));
+    waiting = nodesThatMustServe(search, without(waiting, allServeReads ? audited : answering));
+    const waited = now() - start;
+    if (waiting.length === 0) break;
+    if (waited > limit) {
+      failRecovery(search, { nodes: waiting, waited, down: describeStraggler(search, waiting[0] as NodeId, start) });
+      break;
+    }
+    if (waited > limit / 10) await endBackoff(search, search.cluster.nodes, limit);
+    await sleep(Math.max(generation.reactsWithin / 2, waited / 8));
+  }
+  return audited;
+}
+
+function describeStraggler({ soFar, now }: PlayState, node: NodeId, from: Nanos): string {
+  const failed = calledIn(soFar().operations, { from, to: now() }).filter((one) => one.node === node && !isOk(one));
+  const error = failed.length === 0 ? 'it lacked acknowledged data' : commonestError(failed);
+  return `did not serve reads again within ${formatDuration(now() - from)}, although other nodes did (${error})`;
 }
 
 /** Gives the nodes a second audit if they may not have heard the others during the first, which began at `start`. */

@@ -4,8 +4,8 @@ import { formatDuration } from '#harness/core/measure/format';
 import { milliseconds } from '#harness/core/model/define';
 import type { Nanos } from '#harness/core/model/types';
 import { type Round, type RoundStep, stepNote } from '#harness/core/search/round';
-import { stepHeadings } from '#harness/core/search/step-counts';
 import { createRandom } from '#harness/core/util/random';
+import { callEach } from '../moves/call-each.ts';
 import { damage } from '../moves/damage.ts';
 import { flood } from '../moves/flood.ts';
 import { cutLinks, holdMessages, loseAnswers, slowDown, stallConnections } from '../moves/links.ts';
@@ -21,6 +21,7 @@ import { startLoad } from './load.ts';
 import { nodesWith } from './roles.ts';
 import type { MoveContext, PlayState, RoundState } from './state.ts';
 import { awaitTrigger, type Firing } from './triggers.ts';
+import { awaitEvents } from './watch-checks.ts';
 
 /**
  * Plays a round, and resolves to whether anything happened. The promises or the world may have ruled out each of its moves.
@@ -30,9 +31,9 @@ import { awaitTrigger, type Firing } from './triggers.ts';
 export async function playRound(search: PlayState, plan: Round, deadline = Number.POSITIVE_INFINITY): Promise<boolean> {
   const start = search.now();
   const round = beginRound(search, plan);
-  const { watchedNodes } = search.generation;
+  const { watches } = search.generation;
   const endWatches =
-    watchedNodes && search.watchers.start(search, watchedNodes, createRandom(plan.stream).split('watches'));
+    watches && search.watchers.start(search, watches.nodes, createRandom(plan.stream).split('watches'));
   try {
     let movesMade = 0;
     for (const step of plan.steps) {
@@ -43,6 +44,7 @@ export async function playRound(search: PlayState, plan: Round, deadline = Numbe
     search.tally.count('rounds', `of ${plan.kind}`);
     if (search.endedBecause !== undefined) await round.load.finish();
     else await endRound(round, plan.ending, start, createRandom(plan.stream).split('ending'));
+    if (watches !== undefined && search.endedBecause === undefined) await awaitEvents(search, watches);
     return true;
   } finally {
     round.load.stop();
@@ -80,20 +82,11 @@ async function playStep(round: RoundState, step: RoundStep): Promise<boolean> {
     if (!isMade) search.tally.count('moves', move.do);
     isMade = true;
   }
-  const faultsBefore = step.source && search.soFar().faults.length;
+  const faultsBefore = step.source === undefined ? 0 : search.soFar().faults.length;
   await makeMove({ round, search, step, random, nodes, tell });
   if (step.source !== undefined) {
-    const line = `line ${step.source.line}`;
-    search.tally.count(stepHeadings.begun, line);
-    if (trigger.on !== 'time' && firing === undefined) search.tally.count(stepHeadings.unfired, line);
-    // If no crash site comes, a node is only killed.
-    const hasMissedSite =
-      move.do === 'crash-at-site' &&
-      !search
-        .soFar()
-        .faults.slice(faultsBefore)
-        .some(({ trap }) => trap?.site);
-    if (!isMade || hasMissedSite) search.tally.count(stepHeadings.unmade, line);
+    const faults = search.soFar().faults.slice(faultsBefore);
+    search.writtenSteps.count(step, { hasFired: trigger.on === 'time' || firing !== undefined, isMade, faults });
   }
   if (isMade) round.lastMoveAt = search.now();
   if (role !== 'all') round.lastNodes = nodes;
@@ -131,6 +124,8 @@ async function makeMove(context: MoveContext): Promise<void> {
       return sendRequests(context, move);
     case 'silence':
       return endLoad(context);
+    case 'call-each':
+      return callEach(context);
     case 'hook':
       return callHook(context, move);
     case 'change-members':

@@ -8,6 +8,8 @@ import type { Random } from '#harness/core/util/random';
 import type { Tally } from '../coverage.ts';
 import type { Generation } from '../generation.ts';
 import type { SiteSearch } from '../moves/crash-sites.ts';
+import type { Releases } from '../witnesses/periods.ts';
+import type { WrittenSteps } from '../witnesses/written-steps.ts';
 import type { Disruptions } from './disruptions.ts';
 import type { Leaders } from './leaders.ts';
 import type { RoundLoad } from './load.ts';
@@ -21,6 +23,8 @@ export interface PlayState extends StepControls {
   readonly sites: SiteSearch;
   readonly tally: Tally;
   readonly watchers: Watchers;
+  readonly releases: Releases;
+  readonly writtenSteps: WrittenSteps;
   /** For each node, the time before which all changes have been read there. */
   readonly readUntil: Map<NodeId, Nanos>;
   /** The nodes that were ever asked to leave the group. One may exit much later, when it finds that in its log. */
@@ -29,6 +33,8 @@ export interface PlayState extends StepControls {
   readonly containerChanges: Map<NodeId, Set<ContainerChangeName>>;
   /** Whether all nodes have been seen to serve reads at the same time. Otherwise followers are not waited for. */
   allServeReads: boolean;
+  /** Whether all nodes have answered the first reads, if only with a refusal. */
+  allAnswerReads: boolean;
   /** The one node whose files have been damaged or erased. */
   damaged?: NodeId;
   /** Why this cluster may get no further fault, as a clause. Setting it ends the run. */

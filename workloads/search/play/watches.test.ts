@@ -7,7 +7,7 @@ import { Watchers } from './watches.ts';
 it('moves one watcher to a node that is away, and resumes after its last event', async () => {
   const opened: string[] = [];
   const search = {
-    generation: { reactsWithin: 1000, watchedNodes: ['n1', 'n2'] },
+    generation: { reactsWithin: 1000, watches: { nodes: ['n1', 'n2'] } },
     tally: new Tally(),
     // Only the wait for the last events ends, so each watch stays open until it is closed.
     sleep: (time: number) => new Promise((resolve) => time === 100 && resolve(undefined)),

@@ -61,7 +61,7 @@ export class Watchers {
    * node that is behind for a version that the node does not know yet, and stays while the node catches up.
    */
   async moveTo({ sleep, generation }: PlayState, away: readonly NodeId[]): Promise<void> {
-    const node = away.find((one) => generation.watchedNodes?.includes(one));
+    const node = away.find((one) => generation.watches?.nodes.includes(one));
     if (node === undefined) return;
     await sleep(times.lastEvents * generation.reactsWithin);
     const watcher = this.#watchers.find(({ current }) => current !== undefined && !away.includes(current.node));

@@ -1,7 +1,9 @@
 /** Records a caveat if a node reads a file that a fault of its disk has spared, because it is outside its data folder. */
+
 import { caveatNote } from '#harness/core/faults/caveats';
 import type { NodeId } from '#harness/core/model/types';
 import type { WorldOptions } from '#harness/core/model/world';
+import { witnessNote, witnessOf } from '#harness/core/test/witnesses';
 import { ignoredPathsOf, maxNamedFiles, outsideCaveat } from '../../common/outside-files.ts';
 import type { Started } from '../nodes/start-up.ts';
 import type { RunClock } from '../run-clock.ts';
@@ -21,10 +23,12 @@ export async function createSparedFiles(
   const watched = target.system === undefined ? [] : nodes.filter(({ setting }) => setting.dataFolder !== undefined);
   if (watched.length > 0) await agent.ask({ do: 'note-starts', nodes: watched.map(({ id }) => id) });
   const recorded = new Set<string>();
-  const note = (node: NodeId, caveat: string): void => {
+  /** @param isRead the node has relied on the file, so the fault has not put its data to the test */
+  const note = (node: NodeId, caveat: string, isRead = false): void => {
     if (recorded.has(caveat) || recorded.size >= maxNamedFiles || clock.isOver()) return;
     recorded.add(caveat);
-    recorder.event({ at: clock.now(), node, kind: 'note', name: caveatNote, data: caveat });
+    const what = isRead ? { name: witnessNote, data: [witnessOf(caveat, false)] } : { name: caveatNote, data: caveat };
+    recorder.event({ at: clock.now(), node, kind: 'note', ...what });
   };
   let hasSpared = false;
   return {
@@ -43,7 +47,7 @@ export async function createSparedFiles(
       const { used = [] } = await agent.ask({ do: 'used-files' });
       for (const { node, path, use } of used) {
         const masked = watched.find(({ id }) => id === node)?.redact(path) ?? path;
-        note(node, outsideCaveat(masked, use));
+        note(node, outsideCaveat(masked, use), use !== 'unknown');
       }
     },
   };

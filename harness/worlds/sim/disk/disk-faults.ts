@@ -72,11 +72,13 @@ export const syncFailureOf = (fault: DiskFault, random: Random): SyncFailure | u
 export function diskFaults<H extends Pick<Host, 'disk'>>({
   activateEach,
 }: Injector<H>): Pick<FaultTable, DiskFault['kind']> {
-  const inject = ({ nodes, ...fault }: DiskFault & { readonly nodes: readonly string[] }) =>
-    activateEach(
+  const inject = ({ nodes, ...fault }: DiskFault & { readonly nodes: readonly string[] }) => {
+    const heldBefore = new Map<H['disk'], number>();
+    return activateEach(
       `damage ${JSON.stringify(fault)}`,
       nodes,
       ({ disk }) => {
+        heldBefore.set(disk, disk.heldSyncs());
         disk.inject(fault);
         return { took: disk.faults().includes(fault), how: `disk is ${behaviourOf(fault).describe(fault)}` };
       },
@@ -84,8 +86,13 @@ export function diskFaults<H extends Pick<Host, 'disk'>>({
         disk.heal(fault);
         const remaining = disk.faults().map((other) => behaviourOf(other).describe(other));
         const how = remaining.length === 0 ? 'disk is healthy' : `disk is still ${remaining.join(', ')}`;
-        return { took: true, how };
+        return {
+          took: true,
+          how,
+          ...(holdsSyncs(fault) && { affected: disk.heldSyncs() - (heldBefore.get(disk) ?? 0) }),
+        };
       },
     );
+  };
   return Object.fromEntries(diskFaultKinds.map((kind) => [kind, inject]));
 }

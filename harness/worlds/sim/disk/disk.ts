@@ -56,6 +56,8 @@ export interface SimDisk extends Disk {
   heal(fault: DiskFault): void;
   /** The active faults. */
   faults(): readonly DiskFault[];
+  /** How many syncs have had to wait for a disk that hangs. */
+  heldSyncs(): number;
   /** How often a power loss, a wipe or a corruption has hit the disk. */
   losses(): number;
   /** Deletes all files and returns their number. */
@@ -95,6 +97,11 @@ export function createDisk(scheduler: Scheduler, random: Random, options: DiskOp
   let corruptions = 0;
   /** The completions of the syncs that are due, but hang. */
   const held: (() => void)[] = [];
+  let heldSyncs = 0;
+  const hold = (resume: () => void): void => {
+    heldSyncs++;
+    held.push(resume);
+  };
 
   const flush = (file: File, mark: number, range?: ByteRange): Error | undefined => {
     const failure = syncFailure();
@@ -109,7 +116,7 @@ export function createDisk(scheduler: Scheduler, random: Random, options: DiskOp
   };
   /** A sync is subject to the faults that are active when it completes, so no error is reported after a heal. */
   const complete = (sync: PendingSync): void => {
-    if (faults.some(holdsSyncs)) held.push(() => complete(sync));
+    if (faults.some(holdsSyncs)) hold(() => complete(sync));
     else if (sync.epoch === epoch) sync.done(flush(sync.file, sync.mark, sync.range));
   };
 
@@ -164,7 +171,7 @@ export function createDisk(scheduler: Scheduler, random: Random, options: DiskOp
     syncDirectory(done) {
       const mark = directory.mark();
       const finish = (startEpoch: number): void => {
-        if (faults.some(holdsSyncs)) held.push(() => finish(startEpoch));
+        if (faults.some(holdsSyncs)) hold(() => finish(startEpoch));
         else if (startEpoch === epoch) done(flushDirectory(mark));
       };
       lastDirectorySync = Math.max(lastDirectorySync, scheduler.now + draw(median) + syncDelay());
@@ -205,6 +212,7 @@ export function createDisk(scheduler: Scheduler, random: Random, options: DiskOp
       for (const resume of held.splice(0)) scheduler.at(scheduler.now, resume, undefined);
     },
     faults: () => faults,
+    heldSyncs: () => heldSyncs,
     wipe() {
       epoch++;
       return directory.wipe();

@@ -1,17 +1,20 @@
 /** A service's own Linux program as a `Program`. See docs/contributing/linux-programs.md. */
+import { isDeepStrictEqual } from 'node:util';
 import type { DeployedProgram } from '../programs/deployment.ts';
 import type { Program } from '../programs/machine.ts';
 import { Container } from './container.ts';
 import { Tree } from './files/tree.ts';
 import { openHost } from './host.ts';
 import { entriesIn, processesIn, threadsIn } from './inside/inside.ts';
-import type { LinuxOptions } from './options.ts';
+import type { LayerMount, LinuxOptions } from './options.ts';
 
 export interface LinuxProgram extends Program {
   /** Whether the health check has passed since the last start. */
   isHealthy(): boolean;
   /** Replaces its container while it is down. */
   redeploy(options: LinuxOptions): void;
+  /** See `Redeployment.ignoresChanges`. */
+  ignoresChanges(): boolean;
   readonly takeConsole: NonNullable<DeployedProgram['takeConsole']>;
 }
 
@@ -51,6 +54,8 @@ export async function linuxProgram(first: LinuxOptions): Promise<LinuxProgram> {
       options = next;
       if (cpus !== undefined) tree?.remount(next, cpus);
     },
+    ignoresChanges: () =>
+      startsAlike(first, options) && !newMounts(first, options).some(({ at }) => tree?.hasFoundFileIn(at)),
     takeConsole(onOutput) {
       receive = onOutput;
       return (text) => container?.input(text);
@@ -58,3 +63,13 @@ export async function linuxProgram(first: LinuxOptions): Promise<LinuxProgram> {
     isHealthy: () => container?.isHealthy === true,
   };
 }
+
+const startsAlike = (one: LinuxOptions, other: LinuxOptions): boolean =>
+  isDeepStrictEqual([one.command, one.environment], [other.command, other.environment]) &&
+  one.mounts[0]?.layer === other.mounts[0]?.layer;
+
+/** Only the folders of the host have a digest, and only those can be replaced. */
+const newMounts = (earlier: LinuxOptions, later: LinuxOptions): LayerMount[] =>
+  later.mounts.filter(
+    ({ at, layer }) => 'digest' in layer && !earlier.mounts.some((one) => one.at === at && one.layer === layer),
+  );

@@ -40,6 +40,8 @@ export interface DeployedProgram {
   redeploy?(changes: readonly ContainerChangeName[]): void;
   /** Takes the standard output in place of the log, and returns a function that writes to the standard input. Call it before the start. */
   takeConsole?(receive: (text: string) => void): (text: string) => void;
+  /** See `Redeployment.ignoresChanges`. */
+  ignoresChanges?(): boolean;
   /** The containers that `redeploy` can give it, whose secrets must be masked too. */
   readonly laterSettings?: readonly SecretSources[];
 }

@@ -2,7 +2,7 @@
 import { formatDuration } from '#harness/core/measure/format';
 import { needsPromise } from '../../parts/definition.ts';
 import { settlingTimeouts } from '../rules/periods.ts';
-import { names } from './group.ts';
+import { type Group, names } from './group.ts';
 import { scenario } from './scenario.ts';
 
 const leaderDies = scenario({
@@ -12,13 +12,7 @@ const leaderDies = scenario({
   nemeses: ['kill', 'partition'],
   isUndisturbed: true,
   shows: ['failoverWithin'],
-  async steps(group) {
-    const { leader, followers } = await group.roles();
-    const down = await group.takeDown([leader]);
-    const written = await group.commit(followers);
-    await down.heal();
-    return `the leader ${leader} was lost, and ${written.node} then acknowledged a write`;
-  },
+  steps: loseLeader,
 });
 
 const candidatesTie = scenario({
@@ -51,17 +45,7 @@ const followerRejoins = scenario({
   nemeses: ['partition'],
   isUndisturbed: true,
   shows: ['stableLeader'],
-  async steps(group) {
-    const rounds = group.promises.stableLeader ? 3 : 1;
-    for (let round = 0; round < rounds; round++) {
-      const cut = await group.cutOff((await group.roles()).followers.slice(0, 1));
-      await group.wait(group.vary(1.5, 2, 2.5));
-      await cut.heal();
-      await group.wait(settlingTimeouts);
-    }
-    await group.roles();
-    return `a follower returned from a partition ${rounds === 1 ? 'once' : `${rounds} times`}`;
-  },
+  steps: rejoinFollower,
 });
 
 const linksJitter = scenario({
@@ -72,15 +56,37 @@ const linksJitter = scenario({
   nemeses: ['slow'],
   isUndisturbed: true,
   shows: ['toleratedDelay'],
-  async steps(group) {
-    const { toleratedDelay = 0 } = group.promises;
-    const half = toleratedDelay / 2e6;
-    const slow = await group.inject('slow', { target: 'all', meanMs: half, jitterMs: half });
-    await group.wait(8);
-    await slow.heal();
-    await group.roles();
-    return `packets were delayed by up to ${formatDuration(toleratedDelay)}`;
-  },
+  steps: jitterLinks,
 });
 
 export const electionStorm = [leaderDies, candidatesTie, followerRejoins, linksJitter];
+
+export async function loseLeader(group: Group): Promise<string> {
+  const { leader, followers } = await group.roles();
+  const down = await group.takeDown([leader]);
+  const written = await group.commit(followers);
+  await down.heal();
+  return `the leader ${leader} was lost, and ${written.node} then acknowledged a write`;
+}
+
+export async function rejoinFollower(group: Group): Promise<string> {
+  const rounds = group.promises.stableLeader ? 3 : 1;
+  for (let round = 0; round < rounds; round++) {
+    const cut = await group.cutOff((await group.roles()).followers.slice(0, 1));
+    await group.wait(group.vary(1.5, 2, 2.5));
+    await cut.heal();
+    await group.wait(settlingTimeouts);
+  }
+  await group.roles();
+  return `a follower returned from a partition ${rounds === 1 ? 'once' : `${rounds} times`}`;
+}
+
+export async function jitterLinks(group: Group): Promise<string> {
+  const { toleratedDelay = 0 } = group.promises;
+  const half = toleratedDelay / 2e6;
+  const slow = await group.inject('slow', { target: 'all', meanMs: half, jitterMs: half });
+  await group.wait(8);
+  await slow.heal();
+  await group.roles();
+  return `packets were delayed by up to ${formatDuration(toleratedDelay)}`;
+}

@@ -13,14 +13,7 @@ const leaderInMinority = scenario({
   timeouts: 4,
   nemeses: ['partition'],
   shows: ['stepDownWithin'],
-  async steps(group) {
-    const { leader, followers } = await group.roles();
-    const side = [leader, ...followers.slice(0, Math.floor(followers.length / 2) - 1)];
-    const cut = await group.cutOff(side);
-    const [proof] = await Promise.all([askDeposed(group, side), awaitStepDown(group, leader)]);
-    await cut.heal();
-    return proof;
-  },
+  steps: strandLeader,
 });
 
 const votersRestart = scenario({
@@ -90,18 +83,7 @@ const clockSetBack = scenario({
   needs: [needsPromise('toleratesClockJumps')],
   timeouts: 4,
   nemeses: ['partition', 'clock'],
-  async steps(group) {
-    const { leader } = await group.roles();
-    const cut = await group.cutOff([leader]);
-    const clock = await group.inject('clock', {
-      target: leader,
-      direction: 'backwards',
-      offsetMs: group.patience / 0.5e6,
-    });
-    const proof = await askDeposed(group, [leader]);
-    await Promise.all([clock.heal(), cut.heal()]);
-    return `with its clock set back, ${proof}`;
-  },
+  steps: strandLeaderInPast,
 });
 
 const leaderHandsOver = scenario({
@@ -194,4 +176,26 @@ export async function askLeader(group: Group, action: string, input: NodeId): Pr
       group.giveUp(`the hook \`${action}\` failed (${outcome.error})`);
     await group.wait(1);
   }
+}
+
+export async function strandLeader(group: Group): Promise<string> {
+  const { leader, followers } = await group.roles();
+  const side = [leader, ...followers.slice(0, Math.floor(followers.length / 2) - 1)];
+  const cut = await group.cutOff(side);
+  const [proof] = await Promise.all([askDeposed(group, side), awaitStepDown(group, leader)]);
+  await cut.heal();
+  return proof;
+}
+
+export async function strandLeaderInPast(group: Group): Promise<string> {
+  const { leader } = await group.roles();
+  const cut = await group.cutOff([leader]);
+  const clock = await group.inject('clock', {
+    target: leader,
+    direction: 'backwards',
+    offsetMs: group.patience / 0.5e6,
+  });
+  const proof = await askDeposed(group, [leader]);
+  await Promise.all([clock.heal(), cut.heal()]);
+  return `with its clock set back, ${proof}`;
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { type Draft, fault, historyOf, info, ok } from '#checkers/lib/history.fixture';
-import { goalsIn, situationWith } from '#harness/core/measure/situation';
+import { situationWith } from '#harness/core/measure/situation';
 import { situationNote } from '#harness/core/model/steps';
 import type { History } from '#harness/core/model/types';
 import { decide } from '#harness/core/test/decide';
@@ -28,7 +28,7 @@ test.each<[string, string, Draft[]]>([
 test('a hook that never succeeds is named, unless a fault can explain each failure', () => {
   const call = fault('hook', ['n1'], 20, 30, { options: { action: 'trim' } });
   expect(missingEvidence(historyOf({ faults: [call] }))).toMatchObject([
-    { kind: 'failed-hook', because: expect.stringContaining('trim') },
+    { kind: 'no-witness', because: expect.stringContaining('trim') },
   ]);
   expect(missingEvidence(historyOf({ faults: [fault('kill', ['n1'], 10, 100), call] }))).toEqual([]);
 });
@@ -42,5 +42,7 @@ test.each([false, true])('a trial passes, and tells its search whether it saw an
   });
   const verdict = situationWith(soughtEvidence).check(history);
   expect(verdict.valid).toBe('valid');
-  expect(goalsIn([verdict])).toEqual({ 'no request was answered under the fault `slow`': isSeen });
+  expect(verdict.witnesses).toMatchObject([
+    { lack: 'no request was answered under the fault `slow`', seen: Number(isSeen) },
+  ]);
 });

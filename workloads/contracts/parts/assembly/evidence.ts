@@ -7,7 +7,7 @@ import type { Completion, History, NodeId, Operation } from '#harness/core/model
 import type { Checker } from '#harness/core/model/verdict';
 import { groupsOf } from '#harness/core/util/groups';
 import { calledIn } from '#workloads/lib/timeline';
-import { describeFailedHook } from '#workloads/search/coverage';
+import { describeFailedHook } from '#workloads/search/witnesses/calls';
 import { statusOf } from '../completions.ts';
 import type { Plan } from '../definition.ts';
 import { endOf, type Injected, isOk } from '../history.ts';
@@ -48,7 +48,7 @@ function neededAnswersIn(history: History, needsAnswer: Plan['needsAnswer']): So
       .filter(isNeeded);
     if (requests[0] === undefined) return [];
     const because = `no \`${requests[0].action}\` was answered under the fault \`${same[0].nemesis}\``;
-    return { kind: 'not-tried', because, isSeen: requests.some(gotReply) };
+    return { kind: 'no-witness', because, isSeen: requests.some(gotReply) };
   });
 }
 
@@ -63,13 +63,18 @@ function hooksIn(history: History): Sought[] {
   const faults = faultsOf(history);
   const isUndisturbed = ({ from, until: to }: Injected): boolean =>
     !faults.some((fault) => overlaps(fault, { from, to }));
-  return [...new Set(hooksOf(history).map(({ options }) => String(options.action)))].flatMap((action) => {
-    const calls = callsOf(history, action);
-    const isSeen = calls.some(hasSucceeded);
-    return isSeen || calls.some(isUndisturbed)
-      ? { kind: 'failed-hook', because: describeFailedHook(action), isSeen }
-      : [];
-  });
+  // A repeated write is sent as a hook, and may be refused.
+  const operations = new Set(history.operations.map(({ action }) => action));
+  const hooks = new Set(hooksOf(history).map(({ options }) => String(options.action)));
+  return [...hooks]
+    .filter((action) => !operations.has(action))
+    .flatMap((action) => {
+      const calls = callsOf(history, action);
+      const isSeen = calls.some(hasSucceeded);
+      return isSeen || calls.some(isUndisturbed)
+        ? { kind: 'no-witness', because: describeFailedHook(action), isSeen }
+        : [];
+    });
 }
 
 function answerTo(requests: readonly Operation[], sought: Sought): Sought[] {

@@ -1,5 +1,6 @@
 /** Turns the plan of a scenario into a test: its steps, the contract's model, and the recovery at its end. */
 
+import { damagedNodes } from '#harness/core/measure/deaths';
 import { situationWith } from '#harness/core/measure/situation';
 import { milliseconds, seconds } from '#harness/core/model/define';
 import type { RecoveryControls } from '#harness/core/model/steps';
@@ -9,7 +10,7 @@ import type { Checker } from '#harness/core/model/verdict';
 import { defined } from '#harness/core/util/defined';
 import type { ContractService } from '#harness/service/contracts/contract';
 import { type ContractDefinition, functionNameOf, type Given, type Plan } from '../definition.ts';
-import { damagedMinority } from '../minority.ts';
+import { damagedMinority, withoutToleratedDamage } from '../minority.ts';
 import { usableResults } from '../perform.ts';
 import { recovered, repairsTornWrites, servesAfterRounds, settlesAfterRounds, unrepairedNodes } from '../recovery.ts';
 import { onBusyHost } from '../time/busy-host.ts';
@@ -81,7 +82,7 @@ export function scenarioOf<Promises extends object>(
     },
     checkers: [
       situationBeside(situation, service, definition.mechanism),
-      usableResults,
+      usableResults((history) => damagedNodes(withoutToleratedDamage(history, promises)).length > 0),
       ...model,
       ...(definition.candidates === undefined || !checksAll ? [] : [triesCandidates(definition, given, adaptRule)]),
       recovered,

@@ -8,7 +8,7 @@ export interface WatchEvent<Value = number> {
   readonly key: string;
   /** Null if the key was deleted. */
   readonly value: Value | null;
-  /** A whole number that grows with each change of the store, such as a revision. The changes of one request may share it. */
+  /** A whole number that grows with each change of the store, such as a revision, and is below 2^53. The changes of one request may share it. */
   readonly version: number | string;
 }
 
@@ -29,5 +29,7 @@ export const watchRule = (value: z.ZodType = z.number()): FunctionRule => ({
   isStream: true,
   returns: z
     .array(z.object({ key: z.string(), value: value.nullable(), version }))
-    .describe('events of the form `{ key, value, version }`, with the value null for a deletion'),
+    .describe(
+      'events of the form `{ key, value, version }`, with the value null for a deletion, and a version below 2^53',
+    ),
 });

@@ -6,7 +6,7 @@ import type { SearchedService } from '#harness/service/promises';
 import { minorityPromises } from '../minority.ts';
 import { diskPromises, duration, flag, readPromises, survives } from '../promises.ts';
 
-const schema = z.object({
+export const workloadPromises = z.object({
   survives,
   electionTimeout: duration.optional(),
   ...diskPromises,
@@ -14,11 +14,11 @@ const schema = z.object({
   toleratesClockJumps: flag.optional(),
 });
 
-export type Promises = z.output<typeof schema>;
+export type Promises = z.output<typeof workloadPromises>;
 
 /** @throws HarnessError for a promise or a hook that is invalid, or that needs another */
 export function promisesOf({ promises: given, hooks, nodes, clientNodes }: SearchedService): Promises {
-  const promises = readPromises('`defineService`', schema, { ...given });
+  const promises = readPromises('`defineService`', workloadPromises, { ...given });
   const hasTimeout = promises.electionTimeout !== undefined;
   if (clientNodes.length > 1 && !hasTimeout) {
     throw mistake(

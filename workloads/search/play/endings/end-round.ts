@@ -20,6 +20,7 @@ export async function endRound(round: RoundState, ending: Ending, start: Nanos, 
   if (replicas === undefined) return;
   const readAt = search.now();
   const read = await readServingNodes(search, replicas, removedNodes(round));
+  if (search.endedBecause !== undefined) return;
   const leader = search.leaders.among(replicas.nodes());
   const aftermath: Aftermath = { round, replicas, start, random, leader, firstRead: { at: readAt, nodes: read } };
   const [open] = round.removals;

@@ -48,6 +48,6 @@ export async function awaitWriteAndAskAbsent(round: RoundState): Promise<Operati
   const running = runningAmong(disruptions.active);
   for (const node of replicas.readers.filter((reader) => running.includes(reader)))
     load.track(replicas.readNewest(node));
-  if (search.generation.watchedNodes !== undefined) load.track(search.watchers.moveTo(search, running));
+  if (search.generation.watches !== undefined) load.track(search.watchers.moveTo(search, running));
   return write;
 }

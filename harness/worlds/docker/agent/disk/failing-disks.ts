@@ -109,6 +109,7 @@ export function createDiskFaults(context: AgentContext): DiskFaults {
   return {
     inject: ({ nodes, folder, disk }) => forEachNode(nodes, (node) => apply(node, folder, disk.kind)),
     async heal({ nodes, folder, disk }) {
+      let affected = 0;
       const counted = await Promise.all(
         [...new Set(nodes)].map(async (node) => {
           const known = tracers.get(node);
@@ -116,13 +117,14 @@ export function createDiskFaults(context: AgentContext): DiskFaults {
           const policy = { delay: 0, overrides: [] };
           const counts = await known.tracer.handle(policy).catch(() => undefined);
           if (counts === undefined) return '';
+          affected += counts.syncs;
           const empty =
             counts.empty === 0 ? '' : `, ${formatCount(counts.empty)} succeeded without saving the lost data`;
           return `; ${node}: ${formatCount(counts.syncs)} syncs intercepted, ${formatCount(counts.refused)} skipped${empty}`;
         }),
       );
       const { took, how } = await forEachNode(nodes, (node) => apply(node, folder, disk.kind));
-      return { took, how: `${how}${counted.join('')}` };
+      return { took, how: `${how}${counted.join('')}`, ...(disk.kind === 'disk-slow' && disk.hangs && { affected }) };
     },
     async restarted(node) {
       const kinds = new Map(activeLeases(node).map(({ disk, folder }) => [disk.kind, folder]));

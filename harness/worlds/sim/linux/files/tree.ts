@@ -127,6 +127,11 @@ export class Tree {
     return inode;
   }
 
+  /** Whether the program has looked up a file of the layers below this path. */
+  hasFoundFileIn(at: string): boolean {
+    return [...this.originals].some(([path, inode]) => inode !== undefined && !isFolder(inode) && isWithin(path, at));
+  }
+
   list(folder: string): string[] {
     const stored = this.diskOf(folder).namesIn(folder);
     const originals = this.layers.list(folder).filter((name) => this.findOriginal(childOf(folder, name)));

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import { caveatsIn, doubtsIn } from '#harness/core/faults/caveats';
 import type { FaultSpec } from '#harness/core/faults/faults';
+import { witnessesIn } from '#harness/core/test/witnesses';
+import { lacksOf } from '#test/testing/witnesses';
 import { nodeProgram } from '../../node/program.ts';
 import { writeProject } from '../../node/testing/project.ts';
 import { scripted } from '../testing/bed.ts';
@@ -14,7 +16,7 @@ test.each([
   ['writeFileSync', damage, []],
   // All its files are on the simulated disk.
   ['appendFileSync', power, []],
-])('a Node.js program that reads a file outside its data folder after %s (%#)', async (write, fault, caveats) => {
+])('a Node.js program that reads a file outside its data folder after %s (%#)', async (write, fault, lacks) => {
   const source = `const fs = require('fs');
     fs.mkdirSync('/data', { recursive: true });
     for (const path of ['/data/log', '/tmp/log-1']) fs.${write}(path, 'entry'), fs.readFileSync(path);
@@ -26,7 +28,7 @@ test.each([
     await (await cluster.inject(fault)).heal();
     await cluster.sleep(100 * ms);
   });
-  expect(caveatsIn(history())).toEqual(caveats);
+  expect(lacksOf({ witnesses: witnessesIn(history()) })).toEqual(lacks);
 });
 
 test.each([

@@ -3,6 +3,7 @@ import { caveatNote, doubtNote } from '#harness/core/faults/caveats';
 import { serviceOf } from '#harness/core/faults/topology';
 import type { NodeEvent, NodeId } from '#harness/core/model/types';
 import type { WorldOptions } from '#harness/core/model/world';
+import { witnessNote, witnessOf } from '#harness/core/test/witnesses';
 import { ignoredPathsOf, maxNamedFiles, mayHoldData, outsideCaveat } from '#harness/worlds/common/outside-files';
 import { sizeText } from '../limits.ts';
 import type { Clients } from './clients.ts';
@@ -33,6 +34,11 @@ export function createCaveats(options: WorldOptions, clients: Clients, { mask }:
     recorded.add(caveat);
     recorder.event({ at: clients.now(), node, kind: 'note', name, data: caveat });
   };
+  const noteUnreached = (node: NodeId, lack: string): void => {
+    if (recorded.has(lack)) return;
+    recorded.add(lack);
+    recorder.event({ at: clients.now(), node, kind: 'note', name: witnessNote, data: [witnessOf(lack, false)] });
+  };
   return {
     changed(node, kind) {
       if (kind === 'power-cut') firstWithoutPower ??= node;
@@ -42,7 +48,7 @@ export function createCaveats(options: WorldOptions, clients: Clients, { mask }:
       if (ofFiles.size >= maxNamedFiles || !mayHoldData(path, ignoredPathsOf(node, target, variant))) return;
       const caveat = outsideCaveat(mask(path));
       ofFiles.add(caveat);
-      note(node, caveat);
+      noteUnreached(node, caveat);
     },
     lacked(node, what) {
       note(node, `the simulator lacks ${mask(what)}`);
@@ -57,7 +63,10 @@ export function createCaveats(options: WorldOptions, clients: Clients, { mask }:
       }
       lookForData();
       if (recorder.header.linux !== undefined && firstWithoutPower !== undefined && !hadData)
-        note(firstWithoutPower, 'no node had a file in its `dataFolder`, and other files survive a power loss');
+        noteUnreached(
+          firstWithoutPower,
+          'no power cut reached any data, because no node had a file in its `dataFolder`',
+        );
     },
   };
 }

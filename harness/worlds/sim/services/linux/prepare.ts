@@ -146,6 +146,7 @@ async function deploy(id: NodeId, all: ReadonlyMap<string, Prepared>, ofRun: Run
     ...(healthCheck !== undefined && { isHealthy: program.isHealthy }),
     takeConsole: program.takeConsole,
     redeploy: (changes) => program.redeploy({ ...(all.get(nameOf(id, changes)) as Prepared).options, ...ofRun }),
+    ignoresChanges: program.ignoresChanges,
     laterSettings: later.map((one) => ({ ...one.container, environment: one.options.environment })),
   };
 }

@@ -1,0 +1,89 @@
+/** How the search puts the optional promises of a log to the test. */
+
+import type { History, Operation } from '#harness/core/model/types';
+import { groupsOf } from '#harness/core/util/groups';
+import type { FaultChoice } from '../../search/faults.ts';
+import type { Generation } from '../../search/generation.ts';
+import { type Aim, untested } from '../../search/witnesses/aims.ts';
+import type { Call } from '../../search/witnesses/calls.ts';
+import { injected, isOk } from '../parts/history.ts';
+import { appendsOf, retentionOf } from './rules/records.ts';
+import type { Log } from './scenarios/scenario.ts';
+
+const repeatAfterKill = 'repeat-after-kill';
+/** They hold when all copies of a file are damaged, after which the log need not go on. */
+const ofDamage = ['detectsDamage', 'keepsOffsets'] as const;
+
+export function promiseTestsOf(log: Log): Required<Pick<Generation, 'calls' | 'aims' | 'faults' | 'remarks'>> {
+  const { promises } = log;
+  const repeatsAfterKill = promises.deduplicates === 'across-restarts' && promises.survives !== 'nothing';
+  return {
+    calls: [
+      ...(promises.deduplicates === undefined ? [] : [repeatedAppend(log)]),
+      ...(promises.reportsExpiry && log.has('trim') ? [pollOfRemoved(log)] : []),
+    ],
+    aims: repeatsAfterKill ? [aimAfterKill] : [],
+    faults: repeatsAfterKill ? [killAndRepeat(log)] : [],
+    remarks: ofDamage.filter((name) => promises[name]).map((name) => `only the scripted scenarios test \`${name}\``),
+  };
+}
+
+/** The attempts to append each value that was sent again after its acknowledgement. */
+const repeatsIn = (history: History): (readonly [Operation, ...Operation[]])[] =>
+  groupsOf(appendsOf(history), ({ input }) => JSON.stringify(input)).filter(
+    ([first, ...others]) => isOk(first) && others.length > 0,
+  );
+
+const repeatedAppend = ({ append, newValue }: Log): Call => ({
+  name: 'deduplicates',
+  async attempt(node) {
+    const first = await append(newValue(), node);
+    if (isOk(first)) await append(first.input, node);
+  },
+  isSeenIn: (history) => repeatsIn(history).length > 0,
+  lackIn: () => untested('deduplicates', 'no acknowledged record was appended again'),
+});
+
+const aimAfterKill: Aim = {
+  name: 'deduplicates across restarts',
+  means: { do: 'fault', kind: repeatAfterKill },
+  isSeenIn(history) {
+    const kills = injected(history, 'kill');
+    return repeatsIn(history).some(([first, ...others]) =>
+      kills.some(({ from, until }) => first.calledAt < from && others.some(({ calledAt }) => calledAt >= until)),
+    );
+  },
+  lackIn: () => untested('deduplicates', 'no record was appended again after a restart'),
+};
+
+/** A log may remember only its newest records, so nothing else may be appended meanwhile. */
+const killAndRepeat = ({ insist, append, poll, restart, clientNodes }: Log): FaultChoice => ({
+  kind: repeatAfterKill,
+  async inject() {
+    const { input, completion } = await insist('`append`', append);
+    await restart('kill');
+    await insist('`poll`', () => poll(Number(completion.output)));
+    await Promise.all(clientNodes.map((node) => append(input, node)));
+    return undefined;
+  },
+});
+
+function pollOfRemoved(log: Log): Call {
+  const { hooks, poll, offsets, promises, soFar } = log;
+  return {
+    name: 'reportsExpiry',
+    async attempt(node) {
+      await log.fill(4);
+      await Promise.all(hooks.map((trim) => trim()));
+      await poll(Number(offsets()[0]), node);
+    },
+    isSeenIn(history) {
+      // The record may have been removed before this part of the history.
+      const keptFrom = retentionOf(soFar(), promises);
+      return history.operations.some(
+        ({ action, input, calledAt }) => action === 'poll' && Number(input) < keptFrom(calledAt),
+      );
+    },
+    lackIn: () => untested('reportsExpiry', 'no poll asked for a trimmed record'),
+  };
+}

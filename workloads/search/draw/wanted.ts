@@ -1,0 +1,90 @@
+/** The rounds that put the promises, operations and hooks to the test. A search draws them first, because a pass needs their witnesses. */
+
+import { groupsOf } from '#harness/core/util/groups';
+import type { Random } from '#harness/core/util/random';
+import type { Abilities } from '../abilities.ts';
+import type { Means } from '../witnesses/aims.ts';
+import type { Wanted } from '../witnesses/witnesses.ts';
+import { allReturn, type RoundKind, repeat, silence } from './kind.ts';
+import { after, type Draft, onceServed, type Swarm } from './swarm.ts';
+
+/** No hooks run in the background, and nothing overlaps, so that each situation comes about for sure. */
+const promiseTests: Omit<RoundKind, 'draw'> = {
+  name: 'tests of promises',
+  weight: 0,
+  trials: { weight: 0, rounds: 1 },
+  rates: [0.3],
+  hookShare: 0,
+  endings: ['read'],
+  isPossible: () => true,
+};
+
+/** All nodes get the next release, without other faults. */
+export const plainUpgrade: RoundKind = {
+  ...promiseTests,
+  name: 'rolling upgrades',
+  rates: [0.1],
+  draw: ({ abilities }) =>
+    repeat(abilities.upgradedNodes, () => [onceServed(0, 'any', { do: 'upgrade', back: false })]),
+};
+
+/** The more is written before a crash, the likelier it loses something. Other faults last long, and need little load. */
+export const kindFor = (means: Means): RoundKind => ({
+  ...promiseTests,
+  ...(means.do === 'fault' && means.hitsAll && { rates: [1] }),
+  draw: (swarm) => stepsFor(swarm, means),
+});
+
+/** One round for each means, stage after stage. */
+export function kindsFor(wanted: readonly Wanted[]): RoundKind[] {
+  const ofStage = (stage: Wanted['stage']): RoundKind[] =>
+    groupsOf(
+      wanted.filter((one) => one.stage === stage),
+      ({ means }) => JSON.stringify(means),
+    ).map(([{ means }]) => kindFor(means));
+  const upgraded = ofStage('new');
+  return [...ofStage('old'), ...(upgraded.length > 0 ? [plainUpgrade, ...upgraded] : []), ...ofStage('last')];
+}
+
+/** Those that are missing, and the restart that the old release may need before them. */
+export function stillWanted({ wanted, tried }: Abilities, seen = tried.witnesses ?? {}): Wanted[] {
+  const missing = wanted.filter(({ id }) => !seen[id]);
+  const hasOld = missing.some(({ stage }) => stage === 'old');
+  return wanted.filter((one) => missing.includes(one) || (hasOld && one.id === 'survives'));
+}
+
+/** A witness that does not come, as of a hook that always fails, must not take the whole search. */
+const retries = { eagerRoundsForEach: 4, eagerShare: 0.5, lateShare: 0.05 };
+
+/** What the next trial of a search should be about. Empty if it is free to draw any round. */
+export function wantedInTrial(abilities: Abilities, random: Random): Wanted[] {
+  const { witnesses, rounds } = abilities.tried;
+  const missing = witnesses === undefined ? [] : stillWanted(abilities);
+  const played = rounds?.[`of ${promiseTests.name}`] ?? 0;
+  if (missing.length === 0 || played === 0) return missing;
+  const isEager = played < retries.eagerRoundsForEach * kindsFor(abilities.wanted).length;
+  return random.chance(isEager ? retries.eagerShare : retries.lateShare) ? missing : [];
+}
+
+function stepsFor({ abilities, random, between }: Swarm, means: Means): Draft[] {
+  switch (means.do) {
+    case 'fault': {
+      const candidates = abilities.faults.filter((one) => one.kind === means.kind && (one.hitsAll || !means.hitsAll));
+      const { kind, choice = random.pick(candidates).choice } = means;
+      return [
+        after(random.int(1000, 2000), 'any', { do: 'fault', kind, choice }),
+        // New writes would cover up what a crash has lost.
+        ...(means.hitsAll ? [silence] : []),
+        allReturn(between(0.5, 1.5)),
+      ];
+    }
+    case 'damage':
+      return [onceServed(between(0.5, 2), 'any', { do: 'damage', by: means.by })];
+    case 'call-each':
+      return [after(random.int(100, 500), 'any', { do: 'call-each' })];
+    case 'change-members':
+      return [onceServed(between(0, 1), 'leader', { do: 'change-members' }), { ...silence, delayMs: between(0.5, 1) }];
+    case 'roll-back':
+      return [false, true].map((back) => onceServed(between(0.5, 1), 'any', { do: 'upgrade', back }));
+  }
+}

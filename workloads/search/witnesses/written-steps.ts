@@ -1,0 +1,72 @@
+/** Counts what became of each step of a steps file. A step that injects a fault or calls a hook needs a witness. */
+
+import type { Fault, History } from '#harness/core/model/types';
+import type { Move, Round, RoundStep } from '#harness/core/search/round';
+import { stepHeadings } from '#harness/core/search/step-counts';
+import { type Witness, witnessOf } from '#harness/core/test/witnesses';
+import type { Tally } from '../coverage.ts';
+
+interface Played {
+  readonly hasFired: boolean;
+  readonly isMade: boolean;
+  /** The faults that began during its move. */
+  readonly faults: readonly Fault[];
+}
+
+/** These test nothing by themselves, and are not made if there is nothing to end. */
+const auxiliaryMoves: readonly Move['do'][] = ['return', 'silence', 'send'];
+
+export const countHeldSyncs = (faults: readonly Fault[]): number =>
+  faults
+    .filter(({ nemesis }) => nemesis === 'disk-slow')
+    .flatMap(({ healed }) => healed)
+    .reduce((sum, { affected = 0 }) => sum + affected, 0);
+
+export class WrittenSteps {
+  readonly #steps: readonly RoundStep[];
+  readonly #tally: Tally;
+  /** The IDs of the faults of each step that was made. */
+  readonly #faults = new Map<RoundStep, readonly number[]>();
+
+  constructor(rounds: readonly Round[], tally: Tally) {
+    this.#steps = rounds.flatMap(({ steps }) => steps).filter(({ source }) => source !== undefined);
+    this.#tally = tally;
+  }
+
+  count(step: RoundStep, { hasFired, isMade, faults }: Played): void {
+    const place = this.#placeOf(step);
+    this.#tally.count(stepHeadings.begun, place);
+    if (!hasFired) this.#tally.count(stepHeadings.unfired, place);
+    // If no crash site comes, a node is only killed.
+    const hasMissedSite = step.move.do === 'crash-at-site' && !faults.some(({ trap }) => trap?.site);
+    const wasSkipped = faults.length > 0 && faults.every(({ skipped }) => skipped !== undefined);
+    if (!isMade || hasMissedSite || wasSkipped) this.#tally.count(stepHeadings.unmade, place);
+    else
+      this.#faults.set(
+        step,
+        faults.map(({ id }) => id),
+      );
+  }
+
+  /** Undefined if the rounds are not from a steps file. */
+  witnessesIn({ faults }: History): Witness[] | undefined {
+    if (this.#steps.length === 0) return undefined;
+    return this.#steps
+      .filter(({ move }) => !auxiliaryMoves.includes(move.do))
+      .flatMap((step) => {
+        const place = this.#placeOf(step);
+        const ids = this.#faults.get(step);
+        const made = witnessOf(`the move on ${place} was made in no trial`, ids !== undefined);
+        if (ids === undefined || step.move.do !== 'hang-disk') return made;
+        const hasHeld = countHeldSyncs(faults.filter(({ id }) => ids.includes(id))) > 0;
+        return [made, witnessOf(`the hanging disk on ${place} held no sync: give its round a \`rate\``, hasHeld)];
+      });
+  }
+
+  /** "line 7", or "line 7 (step 2)" if that line has several steps. */
+  #placeOf(step: RoundStep): string {
+    const onLine = this.#steps.filter(({ source }) => source?.line === step.source?.line);
+    const line = `line ${step.source?.line}`;
+    return onLine.length === 1 ? line : `${line} (step ${onLine.indexOf(step) + 1})`;
+  }
+}
