@@ -246,6 +246,8 @@ const seconds: Readonly<Record<string, number>> = {
   'containers/test/applications/stubs': 120,
   'containers/test/catalogue/track-record': 1500,
 
+  'containers/test/search/breaks/all': 1500,
+  'containers/test/search/breaks/correct': 600,
   'containers/test/package/node-24': 1200,
 
   'platforms/desktop': 480,

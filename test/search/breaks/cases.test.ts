@@ -1,0 +1,29 @@
+/** A new promise, operation or hook needs a case in which a server breaks it, or a reason why it has none. */
+import { expect, test } from 'vitest';
+import { memberHooks } from '../../../harness/service/hooks.ts';
+import { definition as consensus } from '../../../workloads/contracts/consensus/contract.ts';
+import { definition as keyValue } from '../../../workloads/contracts/index/contract.ts';
+import { definition as log } from '../../../workloads/contracts/log/contract.ts';
+import { workloadPromises } from '../../../workloads/contracts/parts/workload/promises.ts';
+import { definition as replication } from '../../../workloads/contracts/replication/contract.ts';
+import { type Subject, tables } from './cases.ts';
+
+const namesOf = ({
+  promises,
+  operations,
+  hooks = {},
+}: typeof log | typeof consensus | typeof keyValue | typeof replication) =>
+  [promises.shape, operations, hooks].flatMap(Object.keys);
+
+const names: Record<Subject, string[]> = {
+  consensus: namesOf(consensus),
+  keyValue: namesOf(keyValue),
+  log: namesOf(log),
+  replication: namesOf(replication),
+  workload: [...Object.keys(workloadPromises.shape), ...memberHooks, 'compact', 'read', 'write', 'cas'],
+};
+
+test.each(Object.keys(names) as Subject[])('the cases of %s are complete', (subject) => {
+  const { promises, operations, hooks, without } = tables[subject];
+  expect([promises, operations, hooks, without].flatMap(Object.keys).sort()).toEqual(names[subject].toSorted());
+});
