@@ -88,3 +88,11 @@ test('flags, the environment and the config file give images in the same way', (
     expect(() => resolveSettings({ image: ['shop:2', bad] }, {}, {})).toThrow(`--image does not take \`${bad}\`.`);
   }
 });
+
+test('a named image is not built, even if the Compose file builds one of that name', () => {
+  const container = () => ({ image: 'shop:1', ports: [], build: { context: '.', compose: { image: 'shop:1' } } });
+  const target = { name: 'shop', roles: () => ({ api: 'node' }), system: { container } };
+  const pattern = { flaws: [], controls: [{ name: 'none', scenario: {} }] };
+  const [chosen] = onImage([{ target, pattern } as unknown as SelectedPattern], 'shop:1');
+  expect(chosen?.target.system?.container('api', ['api'], {}).build).toEqual({ context: '.' });
+});

@@ -5,6 +5,7 @@
 
 import { describeServiceLevel, serviceLevelsOf } from '../../checkers/availability/slo.ts';
 import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
+import type { SystemContainer } from '../../harness/core/model/stack/container.ts';
 import type { System, Target } from '../../harness/core/model/target.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import type { NodeId, VariantSettings } from '../../harness/core/model/types.ts';
@@ -114,14 +115,22 @@ function withImages(target: Target, assign: (stack: Stack) => ReadonlyMap<NodeId
   const system = systemOf(target);
   const container: System['container'] = (id, ids, variant) => {
     const setting = system.container(id, ids, variant);
-    return { ...setting, image: assign(stackOf(system, ids, variant)).get(id) ?? setting.image };
+    return withImage(setting, assign(stackOf(system, ids, variant)).get(id));
   };
   const helpers: System['helpers'] = (ids, variant) => {
     const images = assign(stackOf(system, ids, variant));
     const settings = Object.entries(system.helpers?.(ids, variant) ?? {});
-    return Object.fromEntries(settings.map(([id, own]) => [id, { ...own, image: images.get(id) ?? own.image }]));
+    return Object.fromEntries(settings.map(([id, own]) => [id, withImage(own, images.get(id))]));
   };
   return { ...target, system: { ...system, container, helpers } };
+}
+
+/** An image that the user has named is not built, even if the Compose file gives its own that name. */
+function withImage(setting: SystemContainer, image: string | undefined): SystemContainer {
+  if (image === undefined) return setting;
+  if (setting.build === undefined) return { ...setting, image };
+  const { compose: _, ...build } = setting.build;
+  return { ...setting, image, build };
 }
 
 /** One paragraph per pattern. */

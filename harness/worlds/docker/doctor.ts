@@ -40,7 +40,7 @@ export interface ExamineOptions {
   readonly engine?: Engine;
   /** Additional images to check: recipes to build, or references to find or pull. */
   readonly images?: readonly (ImageRecipe | string)[];
-  /** The containers that use these images. As in a run, Compose builds those that are missing. */
+  /** The containers that use these images. As in a run, those of a Compose project are built. */
   readonly containers?: readonly SystemContainer[];
   /** Remove the leftovers of dead runs. */
   readonly clean?: boolean;

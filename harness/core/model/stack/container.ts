@@ -125,7 +125,7 @@ export interface ImageBuild {
 /** How Docker Compose builds the image of a service. */
 interface ComposeBuild {
   readonly service: string;
-  /** The image that results. `--image` may give the container another one. */
+  /** The image that results. */
   readonly image: string;
   /** The program with the flags that select the project. Empty if Compose is not installed. */
   readonly command: readonly string[];

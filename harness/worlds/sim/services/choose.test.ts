@@ -1,4 +1,7 @@
-import { describe, expect, test } from 'vitest';
+import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import type { SystemContainer } from '#harness/core/model/stack/container';
 import type { ServiceProgram } from '#harness/core/model/stack/service-program';
 import type { Target } from '#harness/core/model/target';
@@ -42,6 +45,20 @@ describe('Node.js', () => {
     expect(await choicesFor({ image, mounts, command })).toEqual(expected);
     const build = { context: '/', inline: `FROM ${image}` };
     expect(await choicesFor({ build, mounts, command }), 'as a base image').toEqual(expected);
+  });
+
+  test('compiled code that is older than its sources does not run', async () => {
+    const context = mkdtempSync(join(tmpdir(), 'pitchpole-stale-'));
+    onTestFinished(() => rmSync(context, { recursive: true }));
+    for (const name of ['package.json', 'src/main.ts', 'src/db/pay.ts', 'dist/main.js', 'dist/db/pay.js']) {
+      mkdirSync(dirname(join(context, name)), { recursive: true });
+      writeFileSync(join(context, name), '{}');
+      utimesSync(join(context, name), 1000, 1000);
+    }
+    const inline = `FROM node:${major}\nWORKDIR /srv\nCOPY package.json .\nCOPY src src\nRUN npx tsc\nCMD ["node", "dist/main"]`;
+    expect(await choicesFor({ build: { context, inline } })).toEqual(['node', 'node']);
+    utimesSync(join(context, 'src/db/pay.ts'), 2000, 2000);
+    expect(await choicesFor({ build: { context, inline } })).toEqual(['linux', 'refused']);
   });
 
   test('another version needs more than an `entry`', async () => {
