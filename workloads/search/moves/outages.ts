@@ -156,10 +156,7 @@ function allowedNemesis({ search, step }: MoveContext, by: string): string {
   const crashes = search.generation.replicas?.crashes() ?? [];
   // A node that does not stop in time is killed.
   if (by === 'stop' && crashes.includes('kill') && canInject(search, by)) return by;
-  // A simulated power cut tears unsynced writes, and at a file operation there always are some.
-  const wouldTear = step.trigger.on === 'file' && search.cluster.world === 'sim' && !crashes.includes('torn-write');
-  const candidates = wouldTear ? ['kill'] : [by, 'kill'];
-  return candidates.find((crash) => crashes.includes(crash) && canInject(search, crash)) ?? 'pause';
+  return [by, 'kill'].find((crash) => crashes.includes(crash) && canInject(search, crash)) ?? 'pause';
 }
 
 function companionsOf({ round, search, nodes, random }: MoveContext): NodeId[] {

@@ -99,9 +99,9 @@ export function createDirectory() {
       ),
     mark: (): number => origin + pending.length,
     settle,
-    /** Keeps a random prefix of the pending changes, and returns the number rolled back. */
-    powerCut(random: Random): number {
-      settle(origin + random.int(0, pending.length));
+    /** Keeps a random prefix of the pending changes unless it `losesAll`, and returns the number rolled back. */
+    powerCut(random: Random, losesAll: boolean): number {
+      if (!losesAll) settle(origin + random.int(0, pending.length));
       const undone = pending.length;
       rollBack();
       return undone;

@@ -163,6 +163,17 @@ describe('a power cut', () => {
     }
   });
 
+  it('without tears, loses every unsynced name in about half of the cuts, and may keep them all', () => {
+    const kept = Array.from({ length: 200 }, (_, seed) => {
+      const { disk } = create(seed);
+      for (const name of 'abcdefghi') disk.append(name, bytes(1, 1));
+      disk.powerCut(false);
+      return disk.list().length;
+    });
+    expect(kept.filter((count) => count === 0).length).toBeGreaterThan(80);
+    expect(kept).toContain(9);
+  });
+
   it('cancels a pending sync, whose bytes are not durable', () => {
     const { disk, scheduler } = create(4, { survive: 0, tear: 0 });
     disk.append('f', bytes(10, 1));

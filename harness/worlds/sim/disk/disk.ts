@@ -193,7 +193,9 @@ export function createDisk(scheduler: Scheduler, random: Random, options: DiskOp
     contents: directory.contents,
     powerCut(tears = true) {
       epoch++;
-      const total = { sectors: 0, survived: 0, torn: 0, vanished: 0, undone: directory.powerCut(random) };
+      // Only the loss of the oldest name shows a missing sync of its folder, and only a kept name one of its file.
+      const undone = directory.powerCut(random, !tears && random.chance(0.5));
+      const total = { sectors: 0, survived: 0, torn: 0, vanished: 0, undone };
       for (const { content } of directory.files()) {
         const loss = content.powerCut(random, tears ? options : { survive: 0, tear: 0 });
         total.sectors += loss.sectors;
