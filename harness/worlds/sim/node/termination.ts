@@ -72,6 +72,8 @@ export class Termination {
   }
 
   #recentError(): unknown {
+    // The parent of a thread would get it as an event, although the thread has handled it.
+    if (this.#owner.launch.thread !== undefined) return undefined;
     const { error, at = 0 } = this.#handled ?? {};
     return this.#owner.machine.clock.monotonic() - at <= shutdownTime ? error : undefined;
   }

@@ -25,6 +25,8 @@ run({
     return eventsOf(start(code, { workerData: { n: 1 }, env: { A: 'a' }, argv: [2] }));
   },
   'a thread throws': () => eventsOf(start("throw new Error('no')")),
+  'a thread handles its error': () =>
+    eventsOf(start("process.on('uncaughtException', () => {}); throw new Error('no')")),
   'a thread exits': () => eventsOf(start('process.exit(3)')),
   async 'a thread is terminated'() {
     const worker = start("parentPort.on('message', (n) => parentPort.postMessage(n + 1))");
