@@ -17,4 +17,4 @@ services:
   db:
     image: postgres:15
     environment: { POSTGRES_PASSWORD: example-password, LANG: C.UTF-8, TZ: UTC }
-    healthcheck: { test: [CMD-SHELL, pg_isready -U postgres], interval: 2s, retries: 40 }
+    healthcheck: { test: [CMD-SHELL, pg_isready -h 127.0.0.1 -U postgres], interval: 2s, retries: 40 }
