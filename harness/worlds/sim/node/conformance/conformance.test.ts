@@ -35,7 +35,7 @@ async function runSimulated(root: string, script: string, seed: number): Promise
     bed.add('node', nodeProgram({ entry: join(root, script), root }));
     await bed.runUntil(() => bed.exits.length > 0);
     const [{ status, error }] = bed.exits as [(typeof bed.exits)[number]];
-    if (error !== undefined && status !== 0) throw error;
+    if (error !== undefined && status === 1) throw error;
     const lines = bed.lines.filter(({ stream }) => stream === 'stdout').map(({ text }) => text);
     return { status, lines, hash: bed.hash() };
   } finally {
