@@ -53,6 +53,12 @@ it.each<[string, string, NodeEvent[], Fault[]]>([
   ['the same, if it talks to nothing', 'bug', [restarted(1500, 1, 'Error', alone)], [{ ...cut, nodes: ['n1'] }]],
   ['an error after the kill of its peer', 'restart-policy', [restarted(1500, 1)], [{ ...ownKill, nodes: ['n2'] }]],
   ['an error after the kill of a stranger', 'bug', [restarted(1500, 1)], [{ ...ownKill, nodes: ['n3'] }]],
+  [
+    'a timeout while a stranger is cut off',
+    'restart-policy',
+    [restarted(1500, 1, 'Error: statement timeout')],
+    [{ ...cut, nodes: ['n3'] }],
+  ],
   ['an error after its own kill', 'bug', [restarted(1500, 1)], [ownKill]],
   [
     'the same, about what it left at a peer',

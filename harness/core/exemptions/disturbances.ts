@@ -16,8 +16,8 @@ const takingDown = [
   ...['crash-loop', 'churn', 'rolling-restart', 'slow-takeover', 'upgrade'],
 ];
 
-/** A peer may still hold the lock or the session of a process that was ended, and so refuse the next one. */
-const leftBehind = /\block|lease|session|regist|already|exists|in use|another/i;
+/** A peer may still hold the lock or the session of a process that a fault has ended or stalled, so that others are refused or time out. */
+const leftBehind = /\block|lease|session|regist|already|exists|in use|another|time(d )?out/i;
 
 export const isRecent = ({ from, until = Number.POSITIVE_INFINITY }: Fault, at: Nanos): boolean =>
   from <= at && at <= until + recoveryTime;
@@ -40,7 +40,8 @@ function disturbs({ nemesis, nodes, options, from }: Fault, exit: NodeEvent, { e
   // A fault of a stub names no node, and one at a call names only the caller.
   if (nodes.length === 0 || options.point !== undefined) return true;
   if (nodes.some((node) => talksTo.includes(node))) return true;
-  if (nodes.includes(exit.node) && (!takingDown.includes(nemesis) || leftBehind.test(exit.name ?? ''))) return true;
+  if (nodes.includes(exit.node) && !takingDown.includes(nemesis)) return true;
+  if (leftBehind.test(exit.name ?? '')) return true;
   // The fault may have made a peer exit in its turn.
   return events.some(
     ({ kind, node, at }) => kind === 'crashed' && talksTo.includes(node) && from <= at && at <= exit.at,
