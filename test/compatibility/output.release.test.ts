@@ -22,7 +22,7 @@ const recorded = ['1f1cbc9', 'df2d2cfd', '7f2163ce', 'bd3bd5ce', '5dab48c2', '90
 );
 
 /** A search may draw and play its trials differently in each release, so only its fields and their types are kept. */
-const dependsOnTrials = / = |\.coverage\.(counts|goals)\.|\.earlyEnd\.|\.(acceptedCrashes|untested)\[/;
+const dependsOnTrials = / = |\.coverage\.(counts|goals)\.|\.earlyEnd\.|\.(acceptedCrashes|untested)\[|\.leastServed:/;
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-output-'));
 cpSync(new URL('project', import.meta.url), folder, { recursive: true });
