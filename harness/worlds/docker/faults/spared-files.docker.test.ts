@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { caveatsIn } from '#harness/core/faults/caveats';
 import { createRecorder } from '#harness/core/history/history';
 import type { SystemContainer, Target } from '#harness/core/model/target';
 import type { HistoryHeader } from '#harness/core/model/types';
+import { witnessesIn } from '#harness/core/test/witnesses';
 import { connectEngine } from '../engine/engine.ts';
 import { baseImage } from '../images/images.ts';
 import { createDockerWorld } from '../world.ts';
@@ -54,7 +54,9 @@ test('the files outside its data folder that a node reads are named after a wipe
   const namedAfter = async (kind: 'kill' | 'wipe'): Promise<(string | undefined)[]> => {
     await (await world.cluster.inject({ kind, nodes: ['n1'] })).heal();
     await world.run(() => true);
-    return caveatsIn(recorder.soFar()).map((caveat) => caveat.split('`')[1]);
+    return witnessesIn(recorder.soFar())
+      .map(({ lack }) => lack.split('`')[1])
+      .sort();
   };
   expect(await namedAfter('kill')).toEqual([]);
   expect(await namedAfter('wipe')).toEqual(['/tmp/once', '/tmp/replaced', '/volume/wal']);
