@@ -59,9 +59,13 @@ async function measure(bug: Regression, firstSeed: number): Promise<boolean> {
 }
 
 /** With one worker, the trials do not depend on which of them ends first. */
-async function search({ name }: Regression, project: string, seed: number): Promise<Attempt> {
+async function search(
+  { name, scenario: wanted = 'generated' }: Regression,
+  project: string,
+  seed: number,
+): Promise<Attempt> {
   const flags = ['--world', 'sim', '--search', '5m', '--workers', '1', '--shrink-for', '0', '--skip-coverage'];
-  const words = ['run', 'service/generated', ...flags, '--seed', String(seed)];
+  const words = ['run', 'service/generated', '--scenario', wanted, ...flags, '--seed', String(seed)];
   const { scenario, log } = await runCommand({ project, name, words });
   const searched = scenario?.outcome === 'ERROR' ? undefined : scenario?.search;
   return {

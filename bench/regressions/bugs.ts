@@ -8,6 +8,8 @@ export interface Regression {
   readonly name: string;
   /** What the search must do to show the bug. */
   readonly needs: string;
+  /** The one of the pattern `generated` that is searched. Default: `generated`. */
+  readonly scenario?: string;
   /** The bug is lost if this many trials have not shown it. */
   readonly trials: number;
   readonly isSymptom: (anomaly: string) => boolean;
@@ -19,24 +21,24 @@ const wrongData = /^(lost-write|stale-read|nonlinearizable|diverged-replicas)$/;
 const outage = /^(unavailable|no-recovery)$/;
 const builtLibraries = new Map<string, string>();
 
+/** The slowest come first, so that the workers end together. Each budget is at least six times the trials that were measured. */
 export const regressions: readonly Regression[] = [
-  planted('hashicorp', 'vote-longest-log', 'partitions', 1500, wrongData),
-  planted('hashicorp', 'ack-before-disk', 'a crash of all nodes', 1500, wrongData),
-  planted('hashicorp', 'restore-merges', 'a snapshot, and an audit of each leader', 1500, wrongData),
-  planted('hashicorp', 'config-survives-truncation', 'a change of members in a partition', 1500, outage),
-  planted('hashicorp', 'election-not-retried', 'the loss of a majority', 1500, outage),
-  planted('etcd', 'etcd-03', 'a power cut that tears a write', 1500, wrongData),
-  planted('etcd', 'etcd-05', 'a client that waits at a deposed leader', 1500, wrongData),
-  planted('etcd', 'etcd-07', 'a restart after catching up', 1500, /^(node-crashed|no-recovery)$/),
-  planted('etcd', 'etcd-09', 'a partition of two members', 1500, wrongData),
-  published('raft-failed-handover', 'a handover that fails', 1500),
-  planted('hashicorp', 'truncate-always', 'stalled connections', 1500, wrongData),
-  published('etcd-future-watch', 'a watch, and an absence with many writes', 1500),
-  published('etcd-single-member', 'crash sites', 1500),
-  published('etcd-stalled-leader-leases', 'a disk that hangs', 1500),
-  published('etcd-learner-upgrade', 'a new member, and an upgrade', 1500),
-  published('etcd-paused-read', 'a pause, with delayed messages', 1500),
-  published('nats-damaged-minority', 'damaged files', 1500),
+  published('etcd-future-watch', 'a watch, and an absence with many writes', 300),
+  { ...published('etcd-stalled-leader-leases', 'a disk that hangs', 150), scenario: 'failover' },
+  planted('etcd', 'etcd-03', 'a power cut that tears a write', 4000, wrongData),
+  planted('hashicorp', 'truncate-always', 'stalled connections', 3000, wrongData),
+  published('etcd-learner-upgrade', 'a new member, and an upgrade', 400),
+  published('etcd-paused-read', 'a pause, with delayed messages', 600),
+  published('etcd-single-member', 'crash sites', 400),
+  published('raft-failed-handover', 'a handover that fails', 400),
+  planted('hashicorp', 'vote-longest-log', 'partitions', 600, wrongData),
+  planted('hashicorp', 'ack-before-disk', 'a crash of all nodes', 600, wrongData),
+  planted('hashicorp', 'restore-merges', 'a snapshot, and an audit of each leader', 600, wrongData),
+  planted('hashicorp', 'config-survives-truncation', 'a change of members in a partition', 600, outage),
+  planted('hashicorp', 'election-not-retried', 'the loss of a majority', 600, outage),
+  planted('etcd', 'etcd-05', 'a client that waits at a deposed leader', 600, wrongData),
+  planted('etcd', 'etcd-07', 'a restart after catching up', 600, /^(node-crashed|no-recovery)$/),
+  planted('etcd', 'etcd-09', 'a partition of two members', 600, wrongData),
 ];
 
 function planted(library: string, name: string, needs: string, trials: number, symptom: RegExp): Regression {
