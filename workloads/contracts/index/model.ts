@@ -77,6 +77,13 @@ export const entries = (promises: Promises): Checker => ({
   },
 });
 
+/** From each crash until the index must have caught up. */
+export const lagPausesOf = (history: History, recovery: Nanos): { readonly from: Nanos; readonly until: Nanos }[] =>
+  injected(history, 'kill', 'power', 'torn-write', 'stop', 'disk-slow').map(({ from, until }) => ({
+    from,
+    until: until + recovery,
+  }));
+
 /** @param recovery the time to catch up after a crash */
 export const indexLag = (promises: Promises, recovery: Nanos): Checker =>
   limit({
@@ -86,9 +93,8 @@ export const indexLag = (promises: Promises, recovery: Nanos): Checker =>
     unit: 'time',
     anomaly: 'stale-index',
     measure(history) {
-      const crashes = injected(history, 'kill', 'power', 'torn-write', 'stop', 'disk-slow');
       const rebuilds = promises.searchableDuringRebuild ? [] : rebuildsIn(history);
-      const pauses = [...rebuilds, ...crashes.map(({ from, until }) => ({ from, until: until + recovery }))];
+      const pauses = [...rebuilds, ...lagPausesOf(history, recovery)];
       const pausedUntil = runningMax(
         pauses.toSorted((a, b) => a.from - b.from),
         ({ until }) => until,

@@ -1,6 +1,7 @@
 /** How the search puts the optional operations and promises of a table to the test. */
 
 import { hasErrorKind } from '#harness/core/measure/outcomes';
+import type { Interval } from '#harness/core/measure/phases';
 import { milliseconds } from '#harness/core/model/define';
 import type { InjectedFault } from '#harness/core/model/steps';
 import type { History, Invocation, NodeId, Operation } from '#harness/core/model/types';
@@ -11,6 +12,9 @@ import { measuredUnder, untested } from '../../search/witnesses/aims.ts';
 import { type Call, errorsOf, operationCall } from '../../search/witnesses/calls.ts';
 import { isOk } from '../parts/history.ts';
 import { worstCrash } from '../parts/promises.ts';
+import { recoveryTime } from '../parts/restarts.ts';
+import { lagPausesOf } from './model.ts';
+import { lagOf } from './options.ts';
 import { rebuildHookOf, rebuildsIn } from './rebuild-hook.ts';
 import { rows, type Table } from './scenarios/table.ts';
 
@@ -28,6 +32,7 @@ export function promiseTestsOf(table: Table): Required<Pick<Generation, 'calls' 
     calls: [
       ...operationCalls(table),
       ...(takesLongTexts(table) ? [longWrite(table)] : []),
+      ...(lagOf(table.promises) > 0 ? [searchAfterRecovery(table)] : []),
       ...(searchableDuringRebuild ? [searchDuringRebuild(table)] : []),
     ],
     aims: atomicBatches ? [measuredUnder(table, 'atomicBatches', amidBatches, 'no crash interrupted a batch')] : [],
@@ -65,6 +70,31 @@ const longWrite = ({ send, random }: Table): Call => ({
   lackIn: ({ operations }) =>
     `no \`write\` of a text of over 1 KB succeeded${errorsOf(operations.filter(isLongWrite))}`,
 });
+
+/** After a crash, an index has `recoverWithin` to catch up. Only then does `lag` apply again. */
+function searchAfterRecovery(table: Table): Call {
+  const { soFar, sleep, now, succeed, newWrite, compare, service } = table;
+  const pausesIn = (history: History): Interval[] =>
+    lagPausesOf(history, recoveryTime(service)).map(({ from, until }) => ({ from, to: until }));
+  return {
+    name: 'lag',
+    async attempt() {
+      await sleep(Math.max(0, ...pausesIn(soFar()).map(({ to }) => to - now())));
+      for (const key of rows.slice(0, 8)) await succeed(newWrite(key));
+      await compare();
+    },
+    isSeenIn(history) {
+      // A crash before this part of the history counts too.
+      const pauses = pausesIn(soFar());
+      const isOutside = ({ calledAt }: Operation): boolean =>
+        !pauses.some(({ from, to }) => from <= calledAt && calledAt < to);
+      const successes = history.operations.filter((one) => isOk(one) && isOutside(one));
+      const write = successes.find(({ action }) => action === 'write');
+      return write !== undefined && successes.some(({ action, index }) => action === 'find' && index > write.index);
+    },
+    lackIn: () => untested('lag', 'no search followed a write, other than within `recoverWithin` after a crash'),
+  };
+}
 
 function searchDuringRebuild(table: Table): Call {
   const { hook, ask, random, searches, sleep } = table;
