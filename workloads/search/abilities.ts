@@ -26,6 +26,7 @@ export interface Abilities {
     readonly kind: string;
     readonly choice: number;
     readonly restarts: boolean;
+    readonly endsRun?: boolean;
     readonly hitsAll?: boolean;
     readonly hitsPrimary?: boolean;
   }[];
@@ -93,8 +94,8 @@ export function abilitiesOf(controls: StepControls, generation: Generation): Abi
     moves: (Object.keys(isPossible) as Move['do'][]).filter((move) => isPossible[move]),
     faults: groupsOf(faults, ({ kind }) => kind).flatMap((ofKind) =>
       ofKind.map((fault, choice) => {
-        const { kind, restarts = false, hitsPrimary = false } = fault;
-        return { kind, choice, restarts, hitsAll: isOfAll(fault, controls), hitsPrimary };
+        const { kind, restarts = false, endsRun = false, hitsPrimary = false } = fault;
+        return { kind, choice, restarts, endsRun, hitsAll: isOfAll(fault, controls), hitsPrimary };
       }),
     ),
     hasLastingFaults: generation.hasLastingFaults === true,

@@ -1,11 +1,11 @@
 /** A new promise, operation or hook needs a case in which a server breaks it, or a reason why it has none. */
 import { expect, test } from 'vitest';
-import { memberHooks } from '../../../harness/service/hooks.ts';
-import { definition as consensus } from '../../../workloads/contracts/consensus/contract.ts';
-import { definition as keyValue } from '../../../workloads/contracts/index/contract.ts';
-import { definition as log } from '../../../workloads/contracts/log/contract.ts';
-import { workloadPromises } from '../../../workloads/contracts/parts/workload/promises.ts';
-import { definition as replication } from '../../../workloads/contracts/replication/contract.ts';
+import { memberHooks } from '#harness/service/hooks';
+import { definition as consensus } from '#workloads/contracts/consensus/contract';
+import { definition as keyValue } from '#workloads/contracts/index/contract';
+import { definition as log } from '#workloads/contracts/log/contract';
+import { workloadPromises } from '#workloads/contracts/parts/workload/promises';
+import { definition as replication } from '#workloads/contracts/replication/contract';
 import { type Subject, tables } from './cases.ts';
 
 const namesOf = ({

@@ -25,7 +25,6 @@ interface Table {
 }
 
 const describesService = 'it describes the service, and promises nothing';
-const onlyScripts = 'only the scripted scenarios test it';
 
 const promised = (promises: Promises, ...functions: string[]): Features => ({ promises, functions });
 const each = (...names: string[]): Record<string, Features> =>
@@ -49,6 +48,7 @@ const ofMinority = (promises?: Promises): Record<string, Features> => ({
 const members = { functions: ['leave', 'join'] };
 const learners = { functions: ['leave', 'addLearner', 'join'] };
 const failsOver = { failsOver: true };
+const sharded = { nodes: 4, functions: ['writeElsewhere'] };
 const rejoins = { failoverWithin: '3s', rejoins: true };
 
 export const tables: Readonly<Record<Subject, Table>> = {
@@ -98,17 +98,15 @@ export const tables: Readonly<Record<Subject, Table>> = {
       failsOver: replicated(promised(failsOver)),
       durableReads: promised({ durableReads: true }),
       deduplicates: promised({ deduplicates: 'across-restarts' }),
+      detectsDamage: promised({ detectsDamage: true }),
+      lossPerBitFlip: promised({ detectsDamage: true, lossPerBitFlip: 1 }),
+      keepsOffsets: promised({ detectsDamage: true, keepsOffsets: true }),
       retains: promised({ retains: 200 }),
       reportsExpiry: promised({ reportsExpiry: true }, 'trim'),
     },
     operations: required('append', 'poll'),
     hooks: { ...each('trim', 'maintain'), leave: replicated(members, failsOver), join: replicated(members, failsOver) },
-    without: {
-      electionTimeout: describesService,
-      detectsDamage: onlyScripts,
-      lossPerBitFlip: onlyScripts,
-      keepsOffsets: onlyScripts,
-    },
+    without: { electionTimeout: describesService },
   },
   replication: {
     base: { nodes: 3, promises: { catchUpWithin: '2s', maxLoss: 'none', ...rejoins }, functions: ['readCopy'] },
@@ -118,10 +116,11 @@ export const tables: Readonly<Record<Subject, Table>> = {
       repairsTornWrites: promised({ repairsTornWrites: true }),
       fenced: promised({ fenced: true, maxLoss: 'unbounded' }),
       toleratesRestart: promised({ toleratesRestart: true }),
+      othersServeWithin: { ...sharded, promises: { othersServeWithin: '200ms' } },
     },
-    operations: { ...required('read', 'write', 'readCopy', 'isPrimary'), ...each('delete') },
+    operations: { ...required('read', 'write', 'readCopy', 'isPrimary'), ...each('delete'), writeElsewhere: sharded },
     hooks: { ...each('promote', 'switchover'), rejoin: promised({ rejoins: false }, 'rejoin') },
-    without: { members: describesService, othersServeWithin: onlyScripts, writeElsewhere: onlyScripts },
+    without: { members: describesService },
   },
   workload: {
     base: promised({ survives: 'kill' }),
@@ -154,6 +153,10 @@ export interface Case extends Required<Features> {
   readonly neverWorks?: boolean;
 }
 
+/** The flaws about other shards are in the gateway, which `replication` does not upgrade. */
+const momentsOf = ({ nodes }: Features): readonly Moment[] =>
+  nodes === sharded.nodes ? ['always', 'restart'] : moments;
+
 /** Each is broken at each moment. Each operation and hook also never works, from one of the moments on. */
 export function brokenCases(): Case[] {
   return (Object.keys(tables) as Subject[]).flatMap((subject) => {
@@ -165,12 +168,14 @@ export function brokenCases(): Case[] {
       ...combine(base, features),
     });
     const functions = Object.entries({ ...operations, ...hooks });
-    // A wrong `isPrimary` only keeps the search from its faults.
-    const wrong = [...Object.entries(promises), ...functions].filter(([name]) => name !== 'isPrimary');
+    // A wrong `isPrimary` only keeps the search from its faults, and nothing reads what `writeElsewhere` has stored.
+    const wrong = [...Object.entries(promises), ...functions].filter(
+      ([name]) => !['isPrimary', 'writeElsewhere'].includes(name),
+    );
     return [
-      ...wrong.flatMap(([name, features]) => moments.map((when) => caseOf(name, features, when))),
+      ...wrong.flatMap(([name, features]) => momentsOf(features).map((when) => caseOf(name, features, when))),
       ...functions.map(([name, features], position) => ({
-        ...caseOf(name, features, moments[position % moments.length] as Moment),
+        ...caseOf(name, features, momentsOf(features).at(position % moments.length) ?? 'always'),
         neverWorks: true,
       })),
     ];
@@ -182,8 +187,8 @@ export const correctCases: readonly Case[] = [
   correct('consensus'),
   correct('keyValue', ['watch', 'compact']),
   correct('keyValue', ['find', 'range', 'lag', 'searchableDuringRebuild', 'rebuild']),
-  correct('log', ['retains']),
-  correct('log', ['failsOver', 'leave', 'join', ...Object.keys(ofMinority())]),
+  correct('log', ['retains', 'detectsDamage', 'lossPerBitFlip', 'keepsOffsets']),
+  correct('log', ['failsOver', 'leave', 'join', ...Object.keys({ ...ofMinority(), ...ofDisks })]),
   // Its replicas answer however far behind they are.
   correct('replication', ['maxStaleness', 'rejoin']),
   correct('workload'),

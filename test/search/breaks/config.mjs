@@ -44,14 +44,26 @@ const client = functionsOf([...requiredOperations, ...functions.filter((name) =>
 const ownHooks = functions.filter((name) => hookNames.includes(name));
 const hooks = ownHooks.length === 0 ? {} : { hooks: functionsOf(ownHooks) };
 
+// The last node is then a gateway.
+const hasGateway = functions.includes('writeElsewhere');
+const members = ['n1', 'n2', 'n3'];
+
 const tested =
   subject === 'workload'
     ? { ...promises, ...hooks, clients: { register: httpClient(client) } }
-    : { implements: { consensus, keyValue, log, replication }[subject]({ ...promises, ...hooks, client }) };
+    : {
+        implements: { consensus, keyValue, log, replication }[subject]({
+          ...promises,
+          ...hooks,
+          ...(hasGateway && { members }),
+          client,
+        }),
+      };
 
 const db = defineService({
   name: 'db',
   nodes,
+  ...(hasGateway && { clientNodes: ['n4'] }),
   container: (_, all) => ({
     image: 'none',
     mounts: [{ from: process.env.SERVER, to: '/app' }],
@@ -59,11 +71,12 @@ const db = defineService({
     ports: [8080],
     dataFolder: '/data',
     environment: {
-      NODES: all.join(','),
+      NODES: (hasGateway ? members : all).join(','),
       BREAKS: breaks,
       WHEN: when,
       NEVER_WORKS: neverWorks ? '1' : '',
       MIRRORS: promises.toleratesDamagedMinority ? '1' : '',
+      DETECTS_DAMAGE: promises.detectsDamage ? '1' : '',
       DEDUPLICATES: promises.deduplicates ? '1' : '',
       RETAINS: String(promises.retains ?? ''),
     },

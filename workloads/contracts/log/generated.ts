@@ -29,6 +29,7 @@ export const generated = scenario({
   nemeses: (promises) => [
     'crash-point',
     ...nemesesOfDamage(promises),
+    ...(promises.detectsDamage ? ['bit-flip'] : []),
     ...new Set([...survivedCrashes(promises), ...(promises.failsOver ? ['kill', ...nemesesOfReplicas] : [])]),
   ],
   steps(log) {

@@ -4,17 +4,17 @@ import type { History, Operation } from '#harness/core/model/types';
 import { groupsOf } from '#harness/core/util/groups';
 import type { FaultChoice } from '../../search/faults.ts';
 import type { Generation } from '../../search/generation.ts';
-import { type Aim, untested } from '../../search/witnesses/aims.ts';
+import { type Aim, hitsAllNodes, untested } from '../../search/witnesses/aims.ts';
 import type { Call } from '../../search/witnesses/calls.ts';
 import { injected, isOk } from '../parts/history.ts';
 import { appendsOf, retentionOf } from './rules/records.ts';
+import { flipBits } from './scenarios/corruption.ts';
 import type { Log } from './scenarios/scenario.ts';
 
 const repeatAfterKill = 'repeat-after-kill';
-/** They hold when all copies of a file are damaged, after which the log need not go on. */
-const ofDamage = ['detectsDamage', 'keepsOffsets'] as const;
+const damageOfAll = 'damage-of-all';
 
-export function promiseTestsOf(log: Log): Required<Pick<Generation, 'calls' | 'aims' | 'faults' | 'remarks'>> {
+export function promiseTestsOf(log: Log): Required<Pick<Generation, 'calls' | 'aims' | 'faults'>> {
   const { promises } = log;
   const repeatsAfterKill = promises.deduplicates === 'across-restarts' && promises.survives !== 'nothing';
   return {
@@ -22,9 +22,8 @@ export function promiseTestsOf(log: Log): Required<Pick<Generation, 'calls' | 'a
       ...(promises.deduplicates === undefined ? [] : [repeatedAppend(log)]),
       ...(promises.reportsExpiry && log.has('trim') ? [pollOfRemoved(log)] : []),
     ],
-    aims: repeatsAfterKill ? [aimAfterKill] : [],
-    faults: repeatsAfterKill ? [killAndRepeat(log)] : [],
-    remarks: ofDamage.filter((name) => promises[name]).map((name) => `only the scripted scenarios test \`${name}\``),
+    aims: [...(repeatsAfterKill ? [aimAfterKill] : []), ...(promises.detectsDamage ? [aimOfDamage] : [])],
+    faults: [...(repeatsAfterKill ? [killAndRepeat(log)] : []), ...(promises.detectsDamage ? [damageAll(log)] : [])],
   };
 }
 
@@ -66,6 +65,21 @@ const killAndRepeat = ({ insist, append, poll, restart, clientNodes }: Log): Fau
     await Promise.all(clientNodes.map((node) => append(input, node)));
     return undefined;
   },
+});
+
+/** `lossPerBitFlip` and `keepsOffsets` are about the same damage. */
+const aimOfDamage: Aim = {
+  name: 'detectsDamage',
+  means: { do: 'fault', kind: damageOfAll },
+  endsRun: true,
+  isSeenIn: (history) => injected(history, 'bit-flip').some((fault) => hitsAllNodes(fault, history)),
+  lackIn: () => untested('detectsDamage', 'no files of all nodes were damaged'),
+};
+
+const damageAll = (log: Log): FaultChoice => ({
+  kind: damageOfAll,
+  endsRun: true,
+  inject: () => flipBits(log).then(() => undefined),
 });
 
 function pollOfRemoved(log: Log): Call {

@@ -16,8 +16,8 @@ import { canReadCopies, type Promises } from './options.ts';
 import { backoffOf } from './rules/catch-up.ts';
 import { firstClaimsOf } from './rules/primaries.ts';
 import { promote, writeAtPrimary } from './scenarios/failovers.ts';
-import { compare, type ReplicaSet, scenario } from './scenarios/replica-set.ts';
-import { lossesOfPrimary, promiseTestsOf } from './witnesses.ts';
+import { compare, type ReplicaSet, scenario, whileWritingElsewhere } from './scenarios/replica-set.ts';
+import { lossesOfPrimary, promiseTestsOf, shardOutage } from './witnesses.ts';
 
 /** What the clients know. */
 interface Routing {
@@ -158,6 +158,8 @@ function primaryChoices(set: ReplicaSet, routing: Routing): FaultChoice[] {
   if (canRejoin) {
     for (const kind of lossesOfPrimary) choices.push({ kind: 'failover', inject: () => failOver(set, routing, kind) });
   }
+  if (canRejoin && has('writeElsewhere'))
+    choices.push({ kind: shardOutage, inject: () => failOverBesideOthers(set, routing) });
   if (promises.toleratesRestart && (canRejoin || !failsOverByItself))
     choices.push({ kind: 'restart', inject: () => restart(set, routing) });
   if (has('switchover')) choices.push({ kind: 'switchover', inject: () => switchOver(set, routing) });
@@ -182,6 +184,15 @@ async function failOver(set: ReplicaSet, routing: Routing, kind: string): Promis
       routing.isHeld = false;
     },
   };
+}
+
+/** Other faults may hit the gateways too, so only this one comes with writes to another shard. */
+async function failOverBesideOthers(set: ReplicaSet, routing: Routing): Promise<undefined> {
+  await whileWritingElsewhere(set, async () => {
+    const loss = await failOver(set, routing, set.faultRandom.pick(lossesOfPrimary));
+    await loss.heal();
+    return 'the primary was lost';
+  });
 }
 
 /** The primary restarts before anybody asks for a failover. */

@@ -4,12 +4,15 @@ import type { History, NodeId, Operation } from '#harness/core/model/types';
 import type { FaultChoice } from '../../search/faults.ts';
 import type { Generation } from '../../search/generation.ts';
 import { type Aim, type Means, untested } from '../../search/witnesses/aims.ts';
-import { hookSucceeded, operationCall } from '../../search/witnesses/calls.ts';
+import { hookSucceeded, operationCall, operationSucceeded } from '../../search/witnesses/calls.ts';
 import { faultsOfPrimaries, firstClaimsOf, primaryAt } from './rules/primaries.ts';
 import type { ReplicaSet } from './scenarios/replica-set.ts';
 
 /** The order of the choices of the fault `failover`. */
 export const lossesOfPrimary = ['kill', 'partition'] as const;
+
+/** The fault during which another shard gets writes. */
+export const shardOutage = 'failover-beside-others';
 
 /** @param entry where a write goes now */
 export function promiseTestsOf(
@@ -21,12 +24,13 @@ export function promiseTestsOf(
   const hasFault = (kind: string): boolean => faults.some((choice) => choice.kind === kind);
   const ofFailover = [
     ...(['failoverWithin', 'fenced'] as const).filter((name) => promises[name]),
-    ...['promote'].filter(has),
+    ...['promote', 'writeElsewhere'].filter(has),
   ];
   const aims = [
     ...(hasFault('restart') ? [restartOfPrimary] : []),
     ...[
       ...(hasFault('failover') ? failovers(set) : []),
+      ...(hasFault(shardOutage) ? [writesElsewhere] : []),
       ...(hasFault('switchover') ? [{ ...hookSucceeded('switchover'), means: faultOf('switchover') }] : []),
     ].map((aim) => ({ ...aim, isLasting: !promises.rejoins })),
   ];
@@ -37,16 +41,17 @@ export function promiseTestsOf(
   return {
     calls: has('delete') ? [operationCall('delete', deleteKey, isDelete)] : [],
     aims,
-    remarks: [
-      ...(hasFault('failover') ? [] : ofFailover),
-      ...(promises.othersServeWithin ? ['othersServeWithin'] : []),
-    ].map((name) => `only the scripted scenarios test \`${name}\``),
+    remarks: (hasFault('failover') ? [] : ofFailover).map(
+      (name) => `only the scripted scenarios test \`${name}\`, because a former primary has no way to rejoin`,
+    ),
   };
 }
 
 const isDelete = ({ action, input }: Operation): boolean => action === 'write' && input === null;
 
 const faultOf = (kind: string): Means => ({ do: 'fault', kind });
+
+const writesElsewhere: Aim = { ...operationSucceeded('writeElsewhere'), means: faultOf(shardOutage) };
 
 const restartOfPrimary: Aim = {
   name: 'toleratesRestart',

@@ -23,7 +23,10 @@ export const singleFaults: RoundKind = {
   isPossible: ({ moves }) => moves.includes('fault'),
   draw(swarm, turn) {
     const { abilities, random } = swarm;
-    const { kind, choice, restarts } = itemAt(abilities.faults, turn);
+    const { kind, choice, restarts } = itemAt(
+      abilities.faults.filter(({ endsRun }) => !endsRun),
+      turn,
+    );
     const move: Move = { do: 'fault', kind, choice };
     const length = random.pick([0.1, 0.5, 1.5, 2.5]) * abilities.reactsWithinMs;
     // New work could wake a service that is stuck.

@@ -13,7 +13,9 @@ export async function injectOwnFault(
   // The promises cover a contract's own fault only if no other fault is active.
   await round.disruptions.end(round.disruptions.active);
   const before = soFar().faults.length;
-  const fault = await generation.faults.filter((one) => one.kind === kind)[choice]?.inject();
+  const chosen = generation.faults.filter((one) => one.kind === kind)[choice];
+  const fault = await chosen?.inject();
+  if (chosen?.endsRun) search.endedBecause ??= `the service need not go on after the fault \`${kind}\``;
   const injected = soFar()
     .faults.slice(before)
     .filter(({ nemesis, skipped }) => skipped === undefined && nemesis !== hookFault);

@@ -18,6 +18,8 @@ export interface Aim {
   readonly means: Means | undefined;
   /** Its faults may rule out others for the rest of the run, so it is tried last, and in either release. */
   readonly isLasting?: boolean;
+  /** Its fault ends the run, so it is tried after all others, and only in a trial. A long run leaves it to the scripted scenarios. */
+  readonly endsRun?: boolean;
   /** It counts only after a restart of all nodes, because a server may lose the ability in its recovery. */
   readonly needsRestart?: boolean;
   isSeenIn(history: History): boolean;

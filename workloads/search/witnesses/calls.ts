@@ -20,14 +20,19 @@ export const callsOf = (controls: StepControls, generation: Generation): Call[] 
   ...hookCalls(controls, generation),
 ];
 
+type IsOfIt = (operation: Operation) => boolean;
+
 /** @param isOfIt tells its operations from others. Default: by their action. */
-export const operationCall = (
-  name: string,
-  attempt: Call['attempt'],
-  isOfIt = ({ action }: Operation): boolean => action === name,
-): Call => ({
-  name,
+export const operationCall = (name: string, attempt: Call['attempt'], isOfIt?: IsOfIt): Call => ({
+  ...operationSucceeded(name, isOfIt),
   attempt,
+});
+
+export const operationSucceeded = (
+  name: string,
+  isOfIt: IsOfIt = ({ action }) => action === name,
+): Omit<Call, 'attempt'> => ({
+  name,
   isSeenIn: ({ operations }) => operations.some((one) => isOfIt(one) && isOk(one)),
   lackIn: ({ operations }) => `no \`${name}\` succeeded${errorsOf(operations.filter(isOfIt))}`,
 });

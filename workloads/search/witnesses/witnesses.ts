@@ -30,12 +30,14 @@ const always: Interval = { from: 0, to: Number.POSITIVE_INFINITY };
 
 function stagedAimsOf(controls: StepControls, generation: Generation): StagedAim[] {
   const aims = aimsOf(controls, generation);
-  const repeatable = aims.filter(({ isLasting }) => !isLasting);
+  const repeatable = aims.filter(({ isLasting, endsRun }) => !isLasting && !endsRun);
+  const { isTrial = false } = controls.soFar().header.changed ?? {};
+  const last = [...aims.filter(({ isLasting }) => isLasting), ...aims.filter(({ endsRun }) => endsRun && isTrial)];
   const canUpgrade = nodesToUpgrade(controls, generation).length > 0;
   return [
     ...repeatable.map((aim): StagedAim => ({ id: aim.name, stage: 'old', aim })),
     ...(canUpgrade ? repeatable : []).map((aim): StagedAim => ({ id: `${aim.name} after upgrade`, stage: 'new', aim })),
-    ...aims.filter(({ isLasting }) => isLasting).map((aim): StagedAim => ({ id: aim.name, stage: 'last', aim })),
+    ...last.map((aim): StagedAim => ({ id: aim.name, stage: 'last', aim })),
   ];
 }
 

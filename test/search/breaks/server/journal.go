@@ -9,7 +9,11 @@ import (
 	"os"
 )
 
-var journals []*os.File
+var (
+	journals []*os.File
+	// The server is never without power then, so it can take any bad record for damage.
+	detectsDamage = os.Getenv("DETECTS_DAMAGE") != ""
+)
 
 func must(err error) {
 	if err != nil {
@@ -32,7 +36,7 @@ func framed(record []byte) []byte {
 func wholePart(text []byte) []byte {
 	length := 0
 	for _, line := range bytes.SplitAfter(text, []byte("\n")) {
-		if len(line) < 10 || !bytes.Equal(line, framed(line[9:len(line)-1])) {
+		if len(line) < 10 || !bytes.Equal(line, framed(line[9:len(line)-1])) && !(breaks("detectsDamage") && json.Valid(line[9:])) {
 			break
 		}
 		length += len(line)
@@ -54,6 +58,10 @@ func openJournal() (records [][]byte, wasDamaged bool) {
 		whole := wholePart(text)
 		if len(whole) < len(text) && breaks("repairsTornWrites") {
 			must(fmt.Errorf("the end of %s is torn", path))
+		}
+		// These three flaws go on without the rest of the file, or with a wrong record.
+		if len(whole) < len(text) && detectsDamage && !breaks("lossPerBitFlip") && !breaks("keepsOffsets") && !breaks("detectsDamage") {
+			must(fmt.Errorf("%s is damaged", path))
 		}
 		if wholes = append(wholes, whole); len(whole) > len(best) {
 			best = whole

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
+	"slices"
 	"strconv"
 	"syscall"
 	"time"
@@ -17,6 +18,9 @@ func main() {
 		<-stop
 		os.Exit(0)
 	}()
+	if !slices.Contains(nodes, self) {
+		serveAsGateway()
+	}
 	startRaft()
 	handleRaft("vote", onVote)
 	handleRaft("append", onAppend)

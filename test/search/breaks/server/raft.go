@@ -94,7 +94,7 @@ func startRaft() {
 		adopt(record)
 	}
 	hasLed = vote == self
-	if wasDamaged && (breaks("toleratesDamagedMinority") || breaks("lossPerBitFlip")) || hasLed && breaks("toleratesRestart") {
+	if wasDamaged && breaks("toleratesDamagedMinority") || hasLed && breaks("toleratesRestart") {
 		forgetsUpTo = len(entries) - 1
 	}
 	isJoining = len(entries) == 1 && len(peers) > 0

@@ -95,12 +95,7 @@ const bitsFlipped = scenario({
   about: 'Bits of the files are flipped while the log is down: one at a time, and more if that shows no effect.',
   needs: [needsPromise('detectsDamage')],
   nemeses: ['bit-flip'],
-  steps: (log) =>
-    damage(
-      log,
-      'bit-flip',
-      [1, 1, 1, 1, 16, 256, 4096].map((bits) => ({ bits })),
-    ),
+  steps: (log) => flipBits(log).then((proof) => proof ?? missedRecords(log)),
 });
 
 const fileTruncated = scenario({
@@ -113,7 +108,7 @@ const fileTruncated = scenario({
       log,
       'cut-short',
       [10, 150, 10, 150, 2 ** 12, 2 ** 20, 2 ** 30].map((bytes) => ({ bytes })),
-    ),
+    ).then((proof) => proof ?? missedRecords(log)),
 });
 
 export const corruption = [concurrentAppends, allKilled, powerLoss, tornWrite, bitsFlipped, fileTruncated];
@@ -121,7 +116,18 @@ export const corruption = [concurrentAppends, allKilled, powerLoss, tornWrite, b
 /** The later rounds are for files that are mostly unused space. */
 const leastRounds = 4;
 
-async function damage(log: Log, nemesis: string, rounds: readonly JsonObject[]): Promise<string> {
+export const flipBits = (log: Log): Promise<string | undefined> =>
+  damage(
+    log,
+    'bit-flip',
+    [1, 1, 1, 1, 16, 256, 4096].map((bits) => ({ bits })),
+  );
+
+const missedRecords = ({ giveUp }: Log): never =>
+  giveUp('the damage hit no record: make preallocated files smaller for the test');
+
+/** Resolves to what the damage did, or to undefined if it showed no effect. */
+async function damage(log: Log, nemesis: string, rounds: readonly JsonObject[]): Promise<string | undefined> {
   await log.fill(log.vary(30, 37, 45));
   for (const [round, options] of rounds.entries()) {
     await log.restart(nemesis, { ...options, unbounded: 'yes' });
@@ -142,7 +148,7 @@ async function damage(log: Log, nemesis: string, rounds: readonly JsonObject[]):
   }
   if (log.promises.lossPerBitFlip === 0)
     return `files were damaged ${rounds.length} times, and the log was read after each`;
-  return log.giveUp('the damage hit no record: make preallocated files smaller for the test');
+  return undefined;
 }
 
 /** Waits until the log takes a record again, or shows that it will not. Timeouts show nothing, because the host may be busy. */

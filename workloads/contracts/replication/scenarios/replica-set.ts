@@ -104,7 +104,7 @@ export const scenario = ({
   },
 });
 
-async function whileWritingElsewhere(set: ReplicaSet, run: () => Promise<string>): Promise<string> {
+export async function whileWritingElsewhere(set: ReplicaSet, run: () => Promise<string>): Promise<string> {
   const keys = new Map(set.gateways.map((node) => [node, set.newKey()]));
   let sent = 0;
   const write = (node: NodeId) => ({ action: 'writeElsewhere', key: keys.get(node) ?? '', input: ++sent, node });
