@@ -99,7 +99,7 @@ it('an early answer has the same name, whichever state shows it first', async ()
   }
 });
 
-it('a failure that the host cannot repeat is one suspicion, and one in the first start is a note', async () => {
+it('a failure that the host cannot repeat is inconclusive, and one in the first start is a note', async () => {
   const trace = new TraceBuilder().create('./db').write('./db', 0).send();
   for (let count = 0; count < 2; count++) trace.truncate('./db', 0).write('./db', 0).send();
   const steps: PlayedMove[] = [
@@ -121,7 +121,7 @@ it('a failure that the host cannot repeat is one suspicion, and one in the first
   expect(search.account()).toMatchObject({
     concerns: [
       {
-        kind: 'suspicion',
+        kind: 'no-evidence',
         because: expect.stringMatching(/^Suspicion: .*empty file.*cannot mount ext4.*truncate:db\/kill$/),
       },
     ],

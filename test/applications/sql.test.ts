@@ -1,4 +1,5 @@
 /** `sqlTransactions` against this machine's PostgreSQL, in the simulator. */
+
 import { describe, expect, test } from 'vitest';
 import {
   defineService,
@@ -8,10 +9,10 @@ import {
   sqlTransactions,
   workloads,
 } from '../../api/index.ts';
-import { searchCoverageOf } from '../../harness/core/search/coverage.ts';
 import { Refusal } from '../../harness/core/util/errors.ts';
 import { lacksServers } from '../../harness/worlds/sim/lockstep/testing/available.ts';
 import { runsOf } from '../contracts/simulated.ts';
+import { lacksOf } from '../testing/witnesses.ts';
 import { simulate } from './flows/simulate.ts';
 
 const run = (options: Partial<SqlTransactionOptions>, service: Partial<Service> = {}) =>
@@ -45,7 +46,7 @@ describe.skipIf(lacksServers('sqlTransactions'))('sqlTransactions', { timeout: 1
     expect(verdicts[0]?.valid).toBe('invalid');
   });
 
-  test('passes a search only in part if the promised power cuts are not possible', async () => {
+  test('lacks a witness if the promised power cuts are not possible', async () => {
     const service = defineService({
       name: 'db',
       programs: { db: { server: 'postgres', environment: { POSTGRES_PASSWORD: 'only-for-tests' } } },
@@ -56,8 +57,7 @@ describe.skipIf(lacksServers('sqlTransactions'))('sqlTransactions', { timeout: 1
     const steps = [{ stream: 1, trigger: { on: 'time' }, delayMs: 100, role: 'any', move }] as const;
     const rounds = [{ kind: 'single faults', stream: 1, rate: 10, steps, ending: 'read' }] as const;
     const [first] = await runsOf(service, 'generated', 1, { rounds, isTrial: true });
-    const history = first?.run.history;
-    expect(history && searchCoverageOf(history)?.goals).toMatchObject({ 'no power cut was possible': false });
+    expect(lacksOf(first?.run ?? {})).toEqual([expect.stringContaining('no power cut came')]);
   });
 
   test('fails if the table is lost', async () => {

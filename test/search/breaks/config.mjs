@@ -82,7 +82,7 @@ const db = defineService({
     },
   }),
   ...((when === 'upgrade' || breaks === '') && { upgrade: { environment: { RELEASE: '2' } } }),
-  ...(nodes > 1 && { inspect: '/status', leads: (state) => state.leads && { term: state.term } }),
+  ...(nodes > 1 && !hasGateway && { inspect: '/status', leads: (state) => state.leads && { term: state.term } }),
   scenario: { recoverWithin: '20s' },
   ...tested,
 });

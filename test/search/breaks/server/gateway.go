@@ -13,7 +13,6 @@ var memberClient = &http.Client{Timeout: 300 * time.Millisecond}
 
 func serveAsGateway() {
 	_, _ = openJournal()
-	http.HandleFunc("/status", func(w http.ResponseWriter, _ *http.Request) { reply(w, Status{}) })
 	http.HandleFunc("/call", func(w http.ResponseWriter, r *http.Request) {
 		var request Request
 		if json.NewDecoder(r.Body).Decode(&request) != nil {

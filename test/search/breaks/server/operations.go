@@ -159,7 +159,7 @@ func query(request Request) any {
 	switch name {
 	case "read":
 		if breaksSometimes(name) {
-			return state.tableAt(time.Now().Add(-time.Second))[key]
+			return -1
 		}
 		return state.table[key]
 	case "list":
