@@ -23,7 +23,8 @@ export async function confirm(run: StoreRun, recording: Recording, state: CrashS
   for (const fileSystem of fileSystems) {
     const own = await confirmOn(fileSystem, run, recording, state).catch(unlessMounted);
     if (own.result === 'confirmed') return own;
-    if (confirmation.result === 'refuted' || own.result === 'untried') confirmation = own;
+    const leavesMoreOpen = confirmation.result === 'unknown' && own.result === 'untried';
+    if (confirmation.result === 'refuted' || leavesMoreOpen) confirmation = own;
   }
   return confirmation;
 }

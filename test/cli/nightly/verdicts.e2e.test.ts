@@ -91,7 +91,7 @@ test('a broken service is an error beside the results of the others, even as a k
 
 test.each([
   ['http404', 64],
-  ['http500', 70],
+  ['http500', 2],
   ['limited limited2', 64],
 ])('%s alone exits with %d', { tags: 'release' }, async (service, code) => {
   expect((await runServices(service, 'run')).code).toBe(code);

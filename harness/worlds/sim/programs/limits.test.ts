@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { caveatsIn } from '#harness/core/faults/caveats';
+import { caveatsIn, doubtsIn } from '#harness/core/faults/caveats';
 import { nodeProgram } from '../node/program.ts';
 import { writeProject } from '../node/testing/project.ts';
 import type { ProgramSettings } from './deployment.ts';
@@ -26,7 +26,7 @@ async function caveatsAfterUsing(mebibytes: number, settings: Partial<ProgramSet
   const program = scripted(({ after, limits }) => after(1000 * ms, () => limits.measured(mebibytes * mebibyte, 0)));
   const { cluster, play, history } = await startToy({ programs: { api: deployed(program, settings) } });
   await play(() => cluster.sleep(2000 * ms));
-  return caveatsIn(history());
+  return [...caveatsIn(history()), ...doubtsIn(history())];
 }
 
 test.each([
