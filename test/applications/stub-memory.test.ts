@@ -48,11 +48,11 @@ test("a stub's memory stops growing in a storm of errors, closed connections and
       await once(stream, 'close');
     }
   };
-  await storm('error', 350);
+  await storm('error', 2600);
   expect(options.recorder.soFar().events.at(-1)?.name).toBe(stubNotes.full);
   const before = await usedMemory();
   for (const failure of ['error', 'close', 'hang'] as const) await storm(failure, 150);
   // To keep the requests of any one kind would take three times as much.
   expect((await usedMemory()) - before).toBeLessThan(50 * bodySize);
-  expect(await fault?.heal()).toMatchObject({ affected: 800 });
+  expect(await fault?.heal()).toMatchObject({ affected: 3050 });
 });

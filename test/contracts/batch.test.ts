@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { fault, historyOf, ok } from '../../checkers/lib/history.fixture.ts';
+import { longestContractText } from '../../harness/core/measure/stub-traffic.ts';
 import type { JsonObject, NodeEvent } from '../../harness/core/model/types.ts';
 import { batch } from '../../targets/mechanisms/batch/patterns.ts';
 import { model } from '../../workloads/contracts/batch/model.ts';
@@ -54,7 +55,7 @@ describe('the contract batch', () => {
 
   it('is inconclusive if an item may still come, or was cut off', () => {
     expect(problems([], {}, undefined, 1e9)).toEqual(['unknown']);
-    expect(problems(exchange('x'.repeat(8000), 50, 51))).toEqual(['unknown']);
+    expect(problems(exchange('x'.repeat(longestContractText), 50, 51))).toEqual(['unknown']);
   });
 
   itFinds(batch, 'one-for-all', 'bad-item');

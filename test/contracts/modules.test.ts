@@ -61,10 +61,10 @@ test.each([
   }),
 );
 
-test('an operation that always throws is shown with its line', () =>
-  expect(limiting({ 'a.ts': 'export const request = () => limiter.take();' })).rejects.toThrow(
-    /never succeeded.*limiter is not defined \(a\.ts:1\)/,
-  ));
+test('an operation that always throws is shown with its line', async () =>
+  expect(await limiting({ 'a.ts': 'export const request = () => limiter.take();' })).toEqual([
+    expect.stringMatching(/never succeeded.*limiter is not defined \(a\.ts:1\)/),
+  ]));
 
 test.each<[Partial<ServiceInput>, string]>([
   [{ module: 'absent.ts' }, 'There is no module'],

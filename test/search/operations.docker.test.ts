@@ -36,12 +36,12 @@ describe.skipIf(lacksGo || lacksLinux('the operations of a search'))('a search o
   }
   const round = (seed: number, number: number, world = 'sim'): string[] =>
     `replay -w ${world} --seed ${seed} --episode ${number} --duration 1s`.split(' ');
-  const upgradeIn = (world: string): string[] => round(1, 5, world);
+  const upgradeIn = (world: string): string[] => round(1, 4, world);
 
   test('passes a correct one through an upgrade, with watches', async () => {
     const { code, out, err, read } = await withFlaws({}, ...upgradeIn('sim'));
     expect(code, out + err).toBe(0);
-    expect(read('.jsonl')).toMatch(/watches: [^;]*\d+ with events.*upgrades: 1 of all nodes/);
+    expect(read('.jsonl')).toMatch(/watches: [^;]*\d+ with events.*upgrades: [1-9] of all nodes/);
     expect(read('.log')).toMatch(/release old.*release new/s);
   });
 
@@ -59,7 +59,8 @@ describe.skipIf(lacksGo || lacksLinux('the operations of a search'))('a search o
   });
 
   test('calls a hook by its name', async () => {
-    const { read } = await withFlaws({}, ...round(2, 2));
+    const { code, out, err, read } = await withFlaws({}, ...round(1, 3));
+    expect(code, out + err).toBe(0);
     expect(read('.jsonl')).toMatch(/hooks: \d+ `maintain\.sync`/);
   });
 

@@ -157,7 +157,9 @@ function conclude(search: PlayState, coverage: SearchCoverage, isViolated: boole
   const successes = loadOperations(history).filter(isOk).length;
   if (successes < minSuccesses) giveUp(`only ${counted(successes, 'operation')} succeeded: raise --duration`);
   const faults = history.faults.filter(({ nemesis }) => nemesis !== hookFault);
-  if (generation.faults.length > 0 && faults.every(({ skipped }) => skipped !== undefined)) {
+  // A repeated round that only calls each operation has no fault to skip.
+  const hasOnlyCalls = repeated !== undefined && coverage.counts.moves?.['call-each'] === episodesOf(history).length;
+  if (generation.faults.length > 0 && !hasOnlyCalls && faults.every(({ skipped }) => skipped !== undefined)) {
     giveUp(`every fault was skipped (${faults[0]?.skipped ?? 'no target'})`);
   }
   return summary;
