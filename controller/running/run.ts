@@ -112,6 +112,8 @@ export async function runSelection(context: Context, request: Request): Promise<
     ...testSubject(selected, settings.world, settings),
     alsoIgnores: ignoredSettings(selected, settings),
   }));
+  // No test shrinks on containers, so the advice to choose another test would be wrong.
+  refuseInapplicable([worldSubject(settings.world)], request, ['shrinkFor']);
   refuseInapplicable(tests, request);
   refuseNodesKey(chosen, request);
   refusePointConflicts(chosen, request);
