@@ -5,17 +5,22 @@ import type { Abilities } from './abilities.ts';
 
 /** What a move needs that not every service or world has. */
 const needs: Readonly<Partial<Record<Move['do'], string>>> = {
-  restart: '`survives`',
-  'restart-without': '`survives`',
-  cut: 'nodes that elect a leader',
-  stall: 'nodes that elect a leader',
-  'hang-disk': 'nodes that elect a leader, and a `dataFolder`',
-  hook: 'hooks',
+  leave: 'replicas',
+  slow: 'replicas',
+  send: 'replicas',
+  hold: 'replicas, and a world that can hold messages',
+  flood: 'replicas, of a contract other than `lock`, `events` and `partitioning`',
+  restart: 'replicas and `survives`',
+  'restart-without': 'replicas and `survives`',
+  cut: 'replicas that elect a leader',
+  stall: 'replicas that elect a leader',
+  'hang-disk': 'replicas that elect a leader, and a `dataFolder`',
+  hook: 'replicas, and a hook that a step may call at one of them',
   'call-each': 'optional operations or hooks',
-  'change-members': 'the hooks `leave` and `join`',
+  'change-members': 'replicas, and the hooks `leave` and `join`',
   roll: 'nodes that survive a kill',
-  upgrade: '`upgrade`',
-  damage: '`toleratesDamagedMinority` or `toleratesWipedMinority`',
+  upgrade: '`upgrade`, and nodes that survive a kill',
+  damage: 'replicas, and `toleratesDamagedMinority` or `toleratesWipedMinority`',
   'crash-at-site': '`survives` and a `dataFolder`',
 };
 
@@ -34,11 +39,24 @@ function whyImpossible({ role, move }: RoundStep, abilities: Abilities): Reason 
   const { moves, hasBackends } = abilities;
   if (role === 'backend' && !hasBackends) return ['the service has no backend', 'Choose another role.'];
   if (role === 'backend' && move.do === 'leave') return undefined;
-  if (!moves.includes(move.do)) {
-    const need = needs[move.do] === undefined ? '' : `, which needs ${needs[move.do]}`;
-    return [`this service and world do not allow the move \`${move.do}\`${need}`, `Use one of ${moves.join(', ')}.`];
-  }
-  return whyNotAllowed(move, abilities);
+  return moves.includes(move.do) ? whyNotAllowed(move, abilities) : whyNoSuchMove(move, abilities);
+}
+
+function whyNoSuchMove(move: Move, abilities: Abilities): Reason {
+  const need = needs[move.do];
+  const problem = `this service and world do not allow the move \`${move.do}\`${need ? `, which needs ${need}` : ''}`;
+  const hint = substituteFor(move, abilities) ?? `Use one of ${abilities.moves.join(', ')}.`;
+  const lacksReplicas = !abilities.isReplicated && need?.startsWith('replicas');
+  return [problem, lacksReplicas ? `Replicas are two or more nodes that go on without each other. ${hint}` : hint];
+}
+
+/** The move that does much the same without replicas. */
+function substituteFor(move: Move, { moves, faults, isReplicated }: Abilities): string | undefined {
+  if (isReplicated) return undefined;
+  if (move.do === 'hook' && moves.includes('call-each')) return 'Use `move: call-each`, which calls each hook in turn.';
+  if (move.do === 'restart' && faults.some(({ kind }) => kind === move.by))
+    return `Use \`move: fault, kind: ${move.by}\`.`;
+  return undefined;
 }
 
 function whyNotAllowed(move: Move, abilities: Abilities): Reason | undefined {
