@@ -25,6 +25,7 @@ import { deadlock, starvation } from './scenarios/waiting.ts';
  * Always checked: a lock has one holder at a time, until that holder releases it or its lease ends. A former holder cannot release it.
  * With `renew` and `isHeld`, the holder is never turned down within its lease, and a former holder is while another has the lock.
  * `isHeld` also turns down an owner if another has had the lock since. At the end, a released lock can be taken again.
+ * After a restart, a pass needs each operation of a holder to succeed again.
  *
  * Scenarios wait for leases to end, so on containers use one of a few seconds. To test `survives`, it must outlast a restart. A lease that never
  * ends fails if `freedWithin` is promised, and is otherwise inconclusive. Re-entrant and shared locks are not checked.

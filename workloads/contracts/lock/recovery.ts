@@ -1,15 +1,15 @@
-/** After the faults, each lock that must be free is granted again, and so is a new one. */
+/** After the faults, each lock that must be free is granted again, and so is a new one, which its holder can use. */
 
 import { precedes } from '#harness/core/history/precedes';
 import { episodesOf } from '#harness/core/measure/episodes';
 import { hasErrorKind } from '#harness/core/measure/outcomes';
-import { seconds } from '#harness/core/model/define';
+import { milliseconds, seconds } from '#harness/core/model/define';
 import type { RecoveryControls } from '#harness/core/model/steps';
 import type { History, Invocation, Nanos, Operation } from '#harness/core/model/types';
 import { groupsOf } from '#harness/core/util/groups';
 import { maxOf, runningMax } from '../../lib/sorted.ts';
 import type { Given } from '../parts/definition.ts';
-import { endOf, injected, isOk } from '../parts/history.ts';
+import { endOf, errorOf, injected, isOk } from '../parts/history.ts';
 import { never } from '../parts/intervals.ts';
 import { noiseOf, transitMargin } from '../parts/limits.ts';
 import { recoveryTime } from '../parts/restarts.ts';
@@ -25,13 +25,16 @@ import {
   isRefusal,
   requestsByLock,
 } from './rules/holds.ts';
+import type { Use } from './scenarios/scenario.ts';
 
 /** Above the number of any lock in a script. */
 const firstNewLock = 9000;
 /** A waiter may poll, so a lock counts as idle only after this time, plus this many times the slowest handover. */
 const idle = { time: seconds(2), handovers: 5 };
+const pauseBetweenLocks = milliseconds(500);
 
-export async function recover(controls: RecoveryControls, { promises, service }: Given<Promises>): Promise<void> {
+export async function recover(controls: RecoveryControls, given: Given<Promises>): Promise<void> {
+  const { promises, service } = given;
   const { soFar, now, sleep, send, mustServe } = controls;
   const history = soFar();
   const holds = holdsOf(history, leaseOf(promises));
@@ -61,10 +64,7 @@ export async function recover(controls: RecoveryControls, { promises, service }:
 
   let owners = 0;
   const ask = (key: string): Invocation => ({ action: 'acquire', key, input: { owner: `final-${++owners}` } });
-  async function takeAndRelease(keyOf: () => string): Promise<void> {
-    const grant = await mustServe(() => ask(keyOf()), isGrant);
-    await send({ action: 'release', key: grant.key ?? '', node: grant.node, input: holderOf(grant) });
-  }
+  const take = (keyOf: () => string): Promise<Operation> => mustServe(() => ask(keyOf()), isGrant);
 
   const locks = requestsByLock(history);
   const isSearch = episodesOf(history).length > 0;
@@ -74,9 +74,46 @@ export async function recover(controls: RecoveryControls, { promises, service }:
     const due = freeAt(requests);
     if (due === undefined || due > latest) continue;
     await sleep(due + transitMargin - now());
-    await takeAndRelease(() => requests[0].key ?? '');
+    await send(asHolder('release', await take(() => requests[0].key ?? '')));
   }
-  await takeAndRelease(() => `lock-${firstNewLock + (isSearch ? locks.length : 0) + owners}`);
+  const takeNew = (): Promise<Operation> => take(() => `lock-${firstNewLock + (isSearch ? locks.length : 0) + owners}`);
+  // A process keeps its state through a pause.
+  if (history.faults.some(({ nemesis }) => nemesis !== 'pause')) await useEachOperation(controls, given, takeNew);
+  else await send(asHolder('release', await takeNew()));
+}
+
+const asHolder = (action: Use, grant: Operation): Invocation => ({
+  action,
+  key: grant.key ?? '',
+  node: grant.node,
+  input: holderOf(grant),
+});
+
+/**
+ * Gives up unless each operation of a holder succeeds once. The model allows a refusal after a fault, so one that never works again would
+ * pass. Each attempt takes a new lock, because the lease of the last one may be over.
+ */
+async function useEachOperation(
+  { send, sleep, now, giveUp }: RecoveryControls,
+  { has, service }: Given<Promises>,
+  takeNew: () => Promise<Operation>,
+): Promise<void> {
+  const unseen = new Set((['write', 'renew', 'isHeld', 'release'] as const).filter(has));
+  let deadline: Nanos | undefined;
+  for (;;) {
+    const grant = await takeNew();
+    deadline ??= now() + recoveryTime(service);
+    const problems: string[] = [];
+    for (const action of new Set([...unseen, 'release'] as const)) {
+      const { completion } = await send(asHolder(action, grant));
+      if (completion.type === 'ok' && completion.output !== false) unseen.delete(action);
+      const answer = completion.type === 'ok' ? 'it returned false' : errorOf(completion);
+      if (unseen.has(action)) problems.push(`the holder's \`${action}\` never succeeded after the faults (${answer})`);
+    }
+    if (problems.length === 0) return;
+    if (now() >= deadline) giveUp(problems.join(', and '));
+    await sleep(pauseBetweenLocks);
+  }
 }
 
 function wasGrantedWithinLease(ofLock: readonly Hold[], lease: Nanos): boolean {
