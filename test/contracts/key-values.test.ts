@@ -4,11 +4,12 @@ import { keyValue } from '../../api/index.ts';
 import { defineService } from '../../api/wrappers.ts';
 import { searchCoverageOf } from '../../harness/core/search/coverage.ts';
 import type { FullRunResult } from '../../harness/run/run.ts';
+import { longText, rowOfLongText } from '../../workloads/contracts/index/witnesses.ts';
 import { runsOf } from './simulated.ts';
 
-async function trialsOf(BUG: string, survives: 'kill' | 'nothing', seeds = 10, first = 1): Promise<FullRunResult[]> {
+function storeWith(BUG: string, survives: 'kill' | 'nothing') {
   const environment = { KIND: 'table', BUG };
-  const store = defineService({
+  return defineService({
     name: 'store',
     programs: { api: { entry: new URL('./stores.mjs', import.meta.url), ports: [8080], environment } },
     implements: keyValue({
@@ -20,6 +21,10 @@ async function trialsOf(BUG: string, survives: 'kill' | 'nothing', seeds = 10, f
       hooks: { compact: ({ post }) => post('/rebuild', {}) },
     }),
   });
+}
+
+async function trialsOf(BUG: string, survives: 'kill' | 'nothing', seeds = 10, first = 1): Promise<FullRunResult[]> {
+  const store = storeWith(BUG, survives);
   const trials = [];
   for (let seed = first; seed < first + seeds; seed++)
     trials.push(...(await runsOf(store, 'generated', seed, { isTrial: true })));
@@ -30,6 +35,14 @@ it('finds a store that cuts long values short on its disk, and passes a sound on
   const anomaliesWith = async (bug: string) => (await trialsOf(bug, 'kill')).flatMap(({ anomalies }) => anomalies);
   expect(await anomaliesWith('cuts-long-texts')).toContain('unexpected-value');
   expect(await anomaliesWith('none')).toEqual([]);
+});
+
+it('leaves a long text in the store through all faults of a run', async () => {
+  const [{ run }] = await runsOf(storeWith('none', 'kill'), 'generated', 1, { duration: 10e9 });
+  const { operations } = (run as FullRunResult).history;
+  const changes = operations.filter(({ key, action }) => key === rowOfLongText && action !== 'read');
+  // The first write fills the table.
+  expect(changes.map(({ input }) => Number(input) >= longText.from)).toEqual([false, true]);
 });
 
 it('compacts a store that survives nothing under load', async () => {

@@ -58,6 +58,29 @@ describe.skipIf(lacksGo || lacksLinux('the operations of a search'))('a search o
     expect(out).toMatch(/Gap in a watch.*What the watch #\d+ at n1 received.*✕ {2}the deletion of k\d+: missing/s);
   });
 
+  test('finds a watch that stops after its first event', async () => {
+    const { code, out, err } = await withFlaws({ old: 'one-event' }, ...round(1, 2));
+    expect(code, out + err).toBe(1);
+    expect(out).toMatch(/only\s+the\s+first\s+of\s+two\s+writes/);
+  });
+
+  test('reads the data between an upgrade and its rollback', async () => {
+    const oneTrial = 'run -w sim --seed 1 --workers 1 --search 1ms --shrink-for 0'.split(' ');
+    const { code, out, err } = await withFlaws({ new: 'empty-at-first' }, ...oneTrial);
+    expect(code, out + err).toBe(1);
+  });
+
+  test('finds a crash shortly after the last hook', async () => {
+    writeFileSync(
+      join(folder, 'calls.steps.yaml'),
+      'test: store/generated\nrounds: [{ steps: [{ move: call-each }] }]',
+    );
+    writeFileSync(join(folder, 'old', 'flaw'), 'late-crash');
+    const { code, out, err } = await run('run calls.steps.yaml -w sim --seed 1 --seeds 1'.split(' '), folder);
+    expect(code, out + err).toBe(1);
+    expect(out).toContain('after the sync');
+  });
+
   test('calls a hook by its name', async () => {
     const { code, out, err, read } = await withFlaws({}, ...round(1, 3));
     expect(code, out + err).toBe(0);

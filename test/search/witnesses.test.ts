@@ -1,5 +1,6 @@
 /** A test without a violation passes only if its promises, hooks and steps were put to the test. */
 import { describe, expect, it } from 'vitest';
+import { defineService, log } from '../../api/index.ts';
 import { exitCodeOfSuite } from '../../controller/results/outcome.ts';
 import type { SuiteResult } from '../../harness/core/model/finding.ts';
 import type { Target } from '../../harness/core/model/target.ts';
@@ -47,6 +48,33 @@ describe('a search', () => {
   it('is inconclusive if a hook never succeeds', async () => {
     const service = storeWith([], { hooks: { compact: failing } });
     expect(await search(service)).toEqual(inconclusive('the hook `hooks.compact` never succeeded'));
+  });
+
+  it.each([
+    ['removes nothing', () => 0, 2],
+    ['makes a poll skip records', (offset: unknown) => offset, 1],
+  ])('does not pass `reportsExpiry` if `trim` %s', async (_, offsetOf, exitCode) => {
+    const journal = defineService({
+      name: 'db',
+      nodes: 1,
+      container: () => ({
+        image: 'node:lts-slim',
+        command: ['node', '/app/journal.mjs'],
+        mounts: [{ from: new URL('../contracts', import.meta.url), to: '/app' }],
+        ports: [8080],
+        dataFolder: '/data',
+      }),
+      implements: log({
+        survives: 'kill',
+        reportsExpiry: true,
+        client: {
+          append: ({ post, input }) => post('/append', { input }),
+          poll: ({ post, input }) => post('/poll', { input }),
+        },
+        hooks: { trim: ({ post, input }) => post('/trim', { input: offsetOf(input) }) },
+      }),
+    });
+    expect(await search(journal)).toMatchObject({ exitCode });
   });
 
   it('is inconclusive if its world cannot upgrade a node', async () => {

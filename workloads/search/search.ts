@@ -39,6 +39,7 @@ import { refuseWrittenSteps } from './written-steps.ts';
 
 /** A run with fewer successful operations is inconclusive: it shows less than a scripted scenario does. */
 const minSuccesses = 100;
+const afterLastHook = milliseconds(500);
 
 /** Plays the rounds of one run, and resolves to a summary of what they covered. */
 export async function runSearch(controls: SearchControls, described: Generation): Promise<string> {
@@ -77,6 +78,7 @@ export async function runSearch(controls: SearchControls, described: Generation)
   try {
     if (soFar().header.changed?.continuation !== undefined) await warmUp(search);
     const isViolated = await playRounds(search, schedule);
+    if (!isViolated) await outlastHooks(search);
     return conclude(search, coverageOf(search, abilities), isViolated);
   } catch (error) {
     const next = schedule.continuesWith();
@@ -129,6 +131,13 @@ async function playRounds(search: PlayState, schedule: RoundSchedule): Promise<b
     if (search.endedBecause !== undefined) return false;
   }
   return false;
+}
+
+/** The work of a hook may go on after its answer, and crash the node. */
+async function outlastHooks({ soFar, now, sleep }: PlayState): Promise<void> {
+  const lastCall = soFar().faults.findLast(({ nemesis }) => nemesis === hookFault);
+  const left = lastCall === undefined ? 0 : (lastCall.until ?? now()) + afterLastHook - now();
+  if (left > 0) await sleep(left);
 }
 
 /** Whether a fault may begin before the service has recovered from the last. */

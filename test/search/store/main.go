@@ -10,6 +10,7 @@ import (
 	"os"
 	"strconv"
 	"sync"
+	"time"
 )
 
 type event struct {
@@ -45,6 +46,7 @@ func store(file *os.File, key string, value *string) {
 
 func watch(w http.ResponseWriter, r *http.Request) {
 	from, _ := strconv.Atoi(r.PathValue("from"))
+	hasWaited := false
 	for {
 		lock.Lock()
 		all, more := events, changed
@@ -58,6 +60,10 @@ func watch(w http.ResponseWriter, r *http.Request) {
 			}
 		}
 		w.(http.Flusher).Flush()
+		if hasWaited && string(flaw) == "one-event" {
+			more = nil
+		}
+		hasWaited = true
 		select {
 		case <-more:
 		case <-r.Context().Done():
@@ -81,6 +87,9 @@ func main() {
 		json.Unmarshal(lines.Bytes(), &stored)
 		apply(stored)
 	}
+	if string(flaw) == "empty-at-first" && os.Mkdir("/data/migrated", 0o755) == nil {
+		clear(values)
+	}
 	log.Println("release", os.Getenv("RELEASE"))
 	http.HandleFunc("GET /kv/{key}", func(w http.ResponseWriter, r *http.Request) {
 		lock.Lock()
@@ -94,7 +103,12 @@ func main() {
 		}
 	})
 	http.HandleFunc("DELETE /kv/{key}", func(_ http.ResponseWriter, r *http.Request) { store(file, r.PathValue("key"), nil) })
-	http.HandleFunc("POST /sync", func(http.ResponseWriter, *http.Request) { file.Sync() })
+	http.HandleFunc("POST /sync", func(http.ResponseWriter, *http.Request) {
+		file.Sync()
+		if string(flaw) == "late-crash" {
+			time.AfterFunc(300*time.Millisecond, func() { panic("after the sync") })
+		}
+	})
 	http.HandleFunc("GET /watch/{from}", watch)
 	log.Fatal(http.ListenAndServe(":8080", nil))
 }

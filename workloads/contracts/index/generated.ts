@@ -9,7 +9,7 @@ import { hooksByName, randomHook } from '../parts/hooks.ts';
 import { tryWatch } from '../parts/watches/try-out.ts';
 import { rebuildHookOf } from './rebuild-hook.ts';
 import { rows, scenario } from './scenarios/table.ts';
-import { longText, promiseTestsOf, takesLongTexts } from './witnesses.ts';
+import { longText, promiseTestsOf, rowOfLongText, takesLongTexts } from './witnesses.ts';
 
 const shares = { searches: 0.15, reads: 0.1, bulks: 0.03, hotRows: 0.7, roundsWithRebuilds: 0.4, longTexts: 0.03 };
 const hotRows = rows.slice(0, 4);
@@ -26,10 +26,11 @@ export const generated = scenario({
     const countsUp = turnsOn(random);
     const deleteShare = turnsOn(random) ? random.pick([0.1, 0.3, 0.6]) : 0;
     const bulks = (['writeMany', 'deleteMany'] as const).filter(table.has);
+    const loadRows = takesLongTexts(table) ? rows.filter((row) => row !== rowOfLongText) : rows;
     let position = 0;
     function nextKey(): string {
       if (hasHotRows && random.chance(shares.hotRows)) return random.pick(hotRows);
-      return countsUp ? (rows[position++ % rows.length] as string) : random.pick(rows);
+      return countsUp ? (loadRows[position++ % loadRows.length] as string) : random.pick(loadRows);
     }
     const { header } = table.soFar();
     const hasLongTexts = takesLongTexts(table) && turnsOn(random);

@@ -24,6 +24,9 @@ export const longText = { from: 1000, to: 40_000 };
 /** An index needs equal numbers, and a watch distinct ones. */
 export const takesLongTexts = ({ has }: Table): boolean => !['find', 'range', 'watch'].some(has);
 
+/** The load leaves this row alone, so that a long text is there through each later crash and upgrade. */
+export const rowOfLongText = rows.at(-1) as string;
+
 const amidBatches = 'crash-amid-batches';
 
 export function promiseTestsOf(table: Table): Required<Pick<Generation, 'calls' | 'aims' | 'faults'>> {
@@ -63,8 +66,7 @@ const isLongWrite = ({ action, input }: Operation): boolean => action === 'write
 /** A store that rejects the request itself, as with HTTP 413, has a limit on the size of its values. */
 const longWrite = ({ send, random }: Table): Call => ({
   name: 'write',
-  attempt: (node) =>
-    send({ action: 'write', key: random.pick(rows), input: random.int(longText.from, longText.to), node }),
+  attempt: (node) => send({ action: 'write', key: rowOfLongText, input: random.int(longText.from, longText.to), node }),
   isSeenIn: ({ operations }) =>
     operations.filter(isLongWrite).some((one) => isOk(one) || hasErrorKind(one.completion, 'bad-request')),
   lackIn: ({ operations }) =>

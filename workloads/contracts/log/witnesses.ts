@@ -1,5 +1,6 @@
 /** How the search puts the optional promises of a log to the test. */
 
+import { hasErrorKind } from '#harness/core/measure/outcomes';
 import type { History, Operation } from '#harness/core/model/types';
 import { groupsOf } from '#harness/core/util/groups';
 import type { FaultChoice } from '../../search/faults.ts';
@@ -7,7 +8,7 @@ import type { Generation } from '../../search/generation.ts';
 import { type Aim, hitsAllNodes, untested } from '../../search/witnesses/aims.ts';
 import type { Call } from '../../search/witnesses/calls.ts';
 import { injected, isOk } from '../parts/history.ts';
-import { appendsOf, retentionOf } from './rules/records.ts';
+import { appendsOf, entriesOf, retentionOf } from './rules/records.ts';
 import { flipBits } from './scenarios/corruption.ts';
 import type { Log } from './scenarios/scenario.ts';
 
@@ -82,12 +83,16 @@ const damageAll = (log: Log): FaultChoice => ({
   inject: () => flipBits(log).then(() => undefined),
 });
 
+/** A log may remove only whole segments, so a record can outlive its `trim`. */
+const missesItsRecord = (poll: Operation): boolean =>
+  entriesOf(poll)[0]?.offset !== poll.input && !hasErrorKind(poll.completion, 'timeout');
+
 function pollOfRemoved(log: Log): Call {
   const { hooks, poll, offsets, promises, soFar } = log;
   return {
     name: 'reportsExpiry',
     async attempt(node) {
-      await log.fill(4);
+      await log.fill(50);
       await Promise.all(hooks.map((trim) => trim()));
       await poll(Number(offsets()[0]), node);
     },
@@ -95,9 +100,9 @@ function pollOfRemoved(log: Log): Call {
       // The record may have been removed before this part of the history.
       const keptFrom = retentionOf(soFar(), promises);
       return history.operations.some(
-        ({ action, input, calledAt }) => action === 'poll' && Number(input) < keptFrom(calledAt),
+        (one) => one.action === 'poll' && Number(one.input) < keptFrom(one.calledAt) && missesItsRecord(one),
       );
     },
-    lackIn: () => untested('reportsExpiry', 'no poll asked for a trimmed record'),
+    lackIn: () => untested('reportsExpiry', 'no poll met a removed record, so make the segments smaller for the test'),
   };
 }

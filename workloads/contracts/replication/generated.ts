@@ -209,7 +209,14 @@ async function switchOver(set: ReplicaSet, routing: Routing): Promise<undefined>
   const paused = await set.inject('pause', { target: successor });
   await set.sleep(milliseconds(100));
   await paused.heal();
-  await set.repeatHook({ action: 'switchover', node: routing.primary, input: successor });
+  const handOver = (): Promise<unknown> =>
+    set.repeatHook({ action: 'switchover', node: routing.primary, input: successor });
+  await handOver();
+  // A set that elects its primary may choose another member once the former one has stepped down.
+  if (set.promises.failoverWithin !== undefined && (await set.findPrimary([successor], set.patience)) === undefined) {
+    routing.primary = await set.primary();
+    if (routing.primary !== successor) await handOver();
+  }
   routing.primary = await set.primary([successor]);
 }
 

@@ -35,13 +35,19 @@ export const kindFor = (means: Means): RoundKind => ({
   draw: (swarm) => stepsFor(swarm, means),
 });
 
-/** One round for each means, stage after stage. */
+/** It is a round of its own, so that the data is read before it, from the new release. */
+const rollback: RoundKind = {
+  ...promiseTests,
+  draw: ({ between }) => [onceServed(between(0.5, 1), 'any', { do: 'upgrade', back: true })],
+};
+
+/** The rounds for each means, stage after stage. */
 export function kindsFor(wanted: readonly Wanted[]): RoundKind[] {
   const ofStage = (stage: Wanted['stage']): RoundKind[] =>
     groupsOf(
       wanted.filter((one) => one.stage === stage),
       ({ means }) => JSON.stringify(means),
-    ).map(([{ means }]) => kindFor(means));
+    ).flatMap(([{ means }]) => (means.do === 'roll-back' ? [kindFor(means), rollback] : kindFor(means)));
   const upgraded = ofStage('new');
   return [...ofStage('old'), ...(upgraded.length > 0 ? [plainUpgrade, ...upgraded] : []), ...ofStage('last')];
 }
@@ -85,6 +91,6 @@ function stepsFor({ abilities, random, between }: Swarm, means: Means): Draft[] 
     case 'change-members':
       return [onceServed(between(0, 1), 'leader', { do: 'change-members' }), { ...silence, delayMs: between(0.5, 1) }];
     case 'roll-back':
-      return [false, true].map((back) => onceServed(between(0.5, 1), 'any', { do: 'upgrade', back }));
+      return [onceServed(between(0.5, 1), 'any', { do: 'upgrade', back: false })];
   }
 }

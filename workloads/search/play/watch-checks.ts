@@ -14,16 +14,16 @@ import { receivedBy } from './watches.ts';
 export const firstWait = 0.05;
 
 interface WatchedChange {
-  readonly change: Operation;
+  readonly changes: readonly Operation[];
   readonly watches: readonly Operation[];
   /** Those that the store had not refused or ended when they were closed. */
   readonly open: readonly Operation[];
 }
 
 /**
- * Opens a watch at each node, makes a change, and closes the watches.
+ * Opens a watch at each node, makes two changes, and closes the watches. The second shows whether a watch goes on after an event.
  *
- * @param wait the time before the change, and after it
+ * @param wait the time before each change, and after the last
  * @param from the first version. Default: the changes from now on.
  */
 export async function watchChange(
@@ -32,18 +32,21 @@ export async function watchChange(
   wait: Nanos,
   from: number | null = null,
 ): Promise<WatchedChange> {
-  const changing = sleep(wait).then(write);
+  const changeLater = (): Promise<Operation> => sleep(wait).then(write);
+  const changing = changeLater().then(async (first) => [first, await changeLater()]);
   const closing = changing.then(() => sleep(wait)).then(now);
   const until = Promise.allSettled([closing]);
   const sent = nodes.map((node) => send({ action: 'watch', input: from, node, until }));
-  const [watches, change, closedAt] = await Promise.all([Promise.all(sent), changing, closing]);
-  return { change, watches, open: watches.filter(({ returnedAt }) => returnedAt >= closedAt) };
+  const [watches, changes, closedAt] = await Promise.all([Promise.all(sent), changing, closing]);
+  return { changes, watches, open: watches.filter(({ returnedAt }) => returnedAt >= closedAt) };
 }
 
 export const hasEvents = (watch: Operation): boolean => receivedBy(watch).length > 0;
 
+const keepsDelivering = (watch: Operation): boolean => receivedBy(watch).length > 1;
+
 /**
- * After the last heal of a round, a write must reach a watch at some node. So it must at each node that has delivered before and
+ * After the last heal of a round, two writes must reach a watch at some node. So they must at each node that has delivered before and
  * still accepts a watch, because its clients would wait for ever.
  */
 export async function awaitEvents(search: PlayState, watches: Watches): Promise<void> {
@@ -60,15 +63,17 @@ export async function awaitEvents(search: PlayState, watches: Watches): Promise<
   for (let wait = firstWait * generation.reactsWithin; silent.length > 0; wait = Math.min(2 * wait, limit / 8)) {
     if (now() - start > limit / 10) await endBackoff(search, search.cluster.nodes, limit);
     const { watches: tried, open } = await watchChange(search, { ...watches, nodes: silent }, wait);
-    hasDelivered ||= tried.some(hasEvents);
+    hasDelivered ||= tried.some(keepsDelivering);
     const mustDeliver = (watch: Operation): boolean =>
       !hasDelivered || (open.includes(watch) && delivered.has(watch.node));
-    const waiting = tried.filter((watch) => !hasEvents(watch) && mustDeliver(watch)).map(({ node }) => node);
+    const waiting = tried.filter((watch) => !keepsDelivering(watch) && mustDeliver(watch)).map(({ node }) => node);
     silent = nodesThatMustServe(search, waiting);
     const waited = now() - start;
     if (silent.length === 0 || waited <= limit) continue;
-    const error = commonestError(tried.filter(({ node }) => node === silent[0]));
-    const down = `delivered no acknowledged write to a new watch for ${formatDuration(waited)} (${error})`;
+    const atFirst = tried.filter(({ node }) => node === silent[0]);
+    const down = atFirst.some(hasEvents)
+      ? `delivered only the first of two writes to a new watch for ${formatDuration(waited)}`
+      : `delivered no acknowledged write to a new watch for ${formatDuration(waited)} (${commonestError(atFirst)})`;
     return failRecovery(search, { nodes: silent, waited, down });
   }
 }

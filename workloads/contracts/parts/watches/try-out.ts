@@ -20,8 +20,9 @@ export async function tryWatch(controls: StepControls, write: () => Promise<Oper
   const attempts: Operation[] = [];
   let { node } = await write();
   for (let wait = firstWait; wait <= longestWait; wait *= 2) {
-    const { change, watches } = await watchChange(controls, { nodes: [node], write }, wait);
-    if (watches.flatMap(receivedBy).some(({ key, value }) => key === change.key && value === change.input)) return;
+    const { changes, watches } = await watchChange(controls, { nodes: [node], write }, wait);
+    const events = watches.flatMap(receivedBy);
+    if (changes.some((change) => events.some(({ key, value }) => key === change.key && value === change.input))) return;
     attempts.push(...watches);
     node = clientNodes[attempts.length % clientNodes.length] ?? node;
   }
