@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { keyValue } from '../../api/index.ts';
 import { defineService } from '../../api/wrappers.ts';
 import { searchCoverageOf } from '../../harness/core/search/coverage.ts';
+import { itemAt } from '../../harness/core/util/asserted.ts';
 import type { FullRunResult } from '../../harness/run/run.ts';
 import { longText, rowOfLongText } from '../../workloads/contracts/index/witnesses.ts';
 import { runsOf } from './simulated.ts';
@@ -38,9 +39,9 @@ it('finds a store that cuts long values short on its disk, and passes a sound on
 });
 
 it('leaves a long text in the store through all faults of a run', async () => {
-  const [{ run }] = await runsOf(storeWith('none', 'kill'), 'generated', 1, { duration: 10e9 });
-  const { operations } = (run as FullRunResult).history;
-  const changes = operations.filter(({ key, action }) => key === rowOfLongText && action !== 'read');
+  const runs = await runsOf(storeWith('none', 'kill'), 'generated', 1, { duration: 10e9 });
+  const { history } = itemAt(runs, 0).run as FullRunResult;
+  const changes = history.operations.filter(({ key, action }) => key === rowOfLongText && action !== 'read');
   // The first write fills the table.
   expect(changes.map(({ input }) => Number(input) >= longText.from)).toEqual([false, true]);
 });
