@@ -37,7 +37,7 @@ const all = ['{harness,controller,cli,api,checkers,nemeses,workloads,targets,rep
  */
 const isolated = [
   'controller/options/offline.test.ts',
-  'controller/running/clusters.test.ts',
+  'controller/running/{clusters,run}.test.ts',
   'harness/worlds/compose/{compose-file,differential,variable-uses}.test.ts',
   'harness/worlds/docker/{other-engines,clients/client-ports,engine/credentials,nodes/container-node}.test.ts',
   'harness/worlds/docker/agent/clock/*.test.ts',
