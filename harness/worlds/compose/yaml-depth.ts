@@ -2,7 +2,7 @@
 import { Lexer, Parser } from 'yaml';
 import { maxDepth } from '../../core/util/input-limits.ts';
 
-/** The parser's stack also holds the document and a scalar. */
+/** The parser's stack also contains the document and a scalar. */
 const ownEntries = 2;
 
 export function isTooDeep(text: string): boolean {

@@ -9,8 +9,8 @@ export const recoveryLimitOf = ({ soFar }: PlayState): Nanos => soFar().header.l
 
 /** An exit is for the check of crashes to report, and the promises may let a node with damaged files refuse to work. */
 export function nodesThatMustServe(search: PlayState, nodes: readonly NodeId[]): NodeId[] {
-  const excused = search.mayBeOutOfService();
-  return nodes.filter((node) => !excused.includes(node) && !hasExited(search, node));
+  const exempt = search.mayBeOutOfService();
+  return nodes.filter((node) => !exempt.includes(node) && !hasExited(search, node));
 }
 
 export function failRecovery(search: PlayState, failure: NoRecovery): void {
