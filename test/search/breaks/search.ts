@@ -17,6 +17,7 @@ export const expectedCodes = ({ neverWorks }: Case): number[] => (neverWorks ? [
 export interface Project {
   /** @param time Default: one trial if a function never works, because only the end of the search shows that. Otherwise two minutes. */
   search(one: Case, time?: string, seed?: number): Promise<Ended>;
+  run(one: Case, words: readonly string[]): Promise<Ended>;
   remove(): void;
 }
 
@@ -28,12 +29,14 @@ export function createProject(): Project {
     env: { ...process.env, CGO_ENABLED: '0', GOTOOLCHAIN: 'local' },
   });
   copyFileSync(join(import.meta.dirname, 'config.mjs'), join(folder, 'pitchpole.config.mjs'));
+  const runOn: Project['run'] = (one, words) =>
+    run(words, folder, { CASE: JSON.stringify(one), SERVER, PITCHPOLE_EMPTY_ROOT: 'none' });
   return {
+    run: runOn,
     search(one, time = one.neverWorks ? '1ms' : '2m', seed = 1) {
       const out = mkdtempSync(join(folder, 'out-'));
       const flags = `-w sim -j 1 --search ${time} --seed ${seed} --shrink-for 0 --skip-coverage --out ${out}`;
-      const variables = { CASE: JSON.stringify(one), SERVER, PITCHPOLE_EMPTY_ROOT: 'none' };
-      return run(['run', 'db/generated', ...flags.split(' ')], folder, variables);
+      return runOn(one, ['run', 'db/generated', ...flags.split(' ')]);
     },
     remove: () => rmSync(folder, { recursive: true, force: true }),
   };
