@@ -49,7 +49,6 @@ const isolated = [
   'harness/worlds/sim/lockstep/*.test.ts',
   'scripts/release/run.test.ts',
   'targets/packages/parts/install.test.ts',
-  'test/compatibility/deprecated-names.test.ts',
   'test/applications/stub-memory.test.ts',
 ];
 

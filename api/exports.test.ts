@@ -8,7 +8,6 @@ import { entryPoints } from '../harness/core/util/entry-points.ts';
 interface Export {
   readonly name: string;
   readonly isType: boolean;
-  readonly isDeprecated: boolean;
   readonly isDocumented: boolean;
 }
 
@@ -25,7 +24,6 @@ function exportsOf(file: URL): Export[] {
   const declared = [...text.matchAll(declaration)].map(([, doc = '', keyword, name = '']) => ({
     name,
     isType: keyword === 'interface' || keyword === 'type',
-    isDeprecated: doc.includes('@deprecated'),
     isDocumented: doc !== '',
   }));
   const listed = [...text.matchAll(/^export (type )?\{([^}]*)\}(?: from '(\..+)')?/gm)].flatMap(
@@ -36,7 +34,6 @@ function exportsOf(file: URL): Export[] {
         return {
           name,
           isType: (allTypes ?? type) !== undefined,
-          isDeprecated: doc.includes('@deprecated') || source?.isDeprecated === true,
           isDocumented: doc !== '' || source?.isDocumented === true,
         };
       });
@@ -51,10 +48,7 @@ function exportsOf(file: URL): Export[] {
 it('exports exactly the names in exports.txt', async () => {
   const lines = Object.entries(entryPoints).flatMap(([module, file]) =>
     exportsOf(file)
-      .map(
-        ({ name, isType, isDeprecated }) =>
-          `${module} ${isDeprecated ? 'deprecated ' : ''}${isType ? 'type' : 'value'} ${name}\n`,
-      )
+      .map(({ name, isType }) => `${module} ${isType ? 'type' : 'value'} ${name}\n`)
       .sort(),
   );
   await expect(lines.join('')).toMatchFileSnapshot('exports.txt');

@@ -11,12 +11,14 @@ import {
   resolveScenario,
   type ScenarioInput,
 } from '../harness/core/model/inputs.ts';
+import type { Flaw } from '../harness/core/model/pattern.ts';
 import type { ClientFactory, Target } from '../harness/core/model/target.ts';
 import type { History } from '../harness/core/model/types.ts';
 import type { Checker } from '../harness/core/model/verdict.ts';
+import { testOf } from '../harness/core/test/test.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { resolveMillis, type WithDurationText } from '../harness/core/util/duration.ts';
-import { runOnce as run } from '../harness/run/run.ts';
+import { runOnce as run, type RunConfig as TestRunConfig } from '../harness/run/run.ts';
 import {
   type ContainedProgram,
   type ContainedProgramOptions,
@@ -32,7 +34,6 @@ import { checkers as builtInCheckers } from '../targets/built-ins.ts';
 import { createChecker } from '../targets/public-checkers.ts';
 import { keptValues } from '../workloads/contracts/parts/workload/kept-values.ts';
 import { workloadPattern } from '../workloads/contracts/parts/workload/pattern.ts';
-import { type RunConfig, type RunOptions, withCurrentNames } from './run-options.ts';
 
 /** A `Service` whose durations may be text. */
 export type ServiceInput = Replace<
@@ -113,17 +114,20 @@ export function clientProgram(
 
 type FullRunResult = RunResult & { readonly history: History; readonly interrupted: boolean };
 
-/** Runs one scenario on one seed, and returns its history and verdicts. */
-export function runOnce(config: WithScenarioInput<RunConfig>): Promise<FullRunResult>;
-/** @deprecated Pass `variant`, `settings`, `script` and `sourceWorld`, as in `RunConfig`. */
-export function runOnce(options: WithScenarioInput<RunOptions>): Promise<FullRunResult>;
-export async function runOnce(
-  options: WithScenarioInput<RunConfig> | WithScenarioInput<RunOptions>,
-): Promise<FullRunResult> {
-  return run(withCurrentNames({ ...options, scenario: resolveScenario(options.scenario) }));
+/** The argument of `runOnce`. */
+export interface RunConfig extends Omit<TestRunConfig, 'test'> {
+  /** The flaw that the scenario and the signal belong to. The variant `flawed` turns on its sabotage. */
+  readonly flaw?: Flaw;
 }
 
-type WithScenarioInput<Options> = Replace<Options, { scenario: ScenarioInput }>;
+/** Runs one scenario on one seed, and returns its history and verdicts. */
+export async function runOnce({
+  flaw,
+  scenario,
+  ...config
+}: Replace<RunConfig, { scenario: ScenarioInput }>): Promise<FullRunResult> {
+  return run({ ...config, scenario: resolveScenario(scenario), ...(flaw && { test: testOf(flaw, config.variant) }) });
+}
 
 type AcceptingText<Create> = Create extends (...args: infer Args) => infer Result
   ? (...args: { [Index in keyof Args]: WithDurationText<Args[Index]> }) => Result

@@ -9,8 +9,6 @@ import type {
   Heal,
   Nemesis,
 } from '../harness/core/faults/cluster.ts';
-import { injectionOf } from '../harness/core/faults/cluster.ts';
-import { methodsOf } from '../harness/core/faults/cluster-methods.ts';
 import type { JsonObject, NodeId } from '../harness/core/model/types.ts';
 import { createRandom } from '../harness/core/util/random.ts';
 
@@ -94,7 +92,6 @@ function createMockCluster(setup: MockOptions, log: string[]) {
       return Promise.resolve({ state: null, metrics: {}, ...(term === undefined ? {} : { leads: { term } }) });
     },
     inject,
-    ...methodsOf(inject),
     trap: async (affected, { operation, moment }) => ({
       sprung: active(`trap ${affected.join(' ')} ${moment} ${operation}`),
       disarm: () => 0,
@@ -121,7 +118,7 @@ export async function injectWith(nemesis: Nemesis, options: JsonObject, setup: M
   let record: { nodes: readonly NodeId[]; what: string } | undefined;
   let skipped: string | undefined;
   const open: ActiveFault[] = [];
-  const heal: Heal | undefined = await injectionOf(nemesis)(
+  const heal: Heal | undefined = await nemesis.inject(
     {
       cluster,
       load: {

@@ -140,20 +140,4 @@ const severe: readonly FaultPlan[] = [
   ),
 ];
 
-export const presetNames = ['none', 'light', 'moderate', 'severe'] as const;
-
-/** The deprecated names are copies, so that a replay command can repeat the name that the user typed. */
-export const presets = {
-  none,
-  light,
-  moderate,
-  severe,
-  /** @deprecated Use `none`. */
-  calm: [...none],
-  /** @deprecated Use `light`. */
-  breeze: [...light],
-  /** @deprecated Use `moderate`. */
-  gale: [...moderate],
-  /** @deprecated Use `severe`. */
-  hurricane: [...severe],
-} as const;
+export const presets = { none, light, moderate, severe } as const;

@@ -4,7 +4,7 @@
  * The primary is found by asking the nodes at injection time. If none claims to be the primary within the timeout, the
  * fault is skipped.
  */
-import type { Cluster, DefinedNemesis, FaultContext, Heal, Topology } from '../harness/core/faults/cluster.ts';
+import type { Cluster, FaultContext, Heal, Nemesis, Topology } from '../harness/core/faults/cluster.ts';
 import { notStaged } from '../harness/core/faults/evidence.ts';
 import { replicasOf, withServices } from '../harness/core/faults/topology.ts';
 import { defineNemesis } from '../harness/core/model/define.ts';
@@ -188,7 +188,7 @@ export function processNemesis(fault: {
   readonly about: string;
   readonly kind: 'kill' | 'stop' | 'pause' | 'power';
   readonly verb: string;
-}): DefinedNemesis {
+}): Nemesis {
   return defineNemesis({
     name: fault.name,
     about: fault.about,

@@ -50,20 +50,12 @@ export function indexByName<Source extends Named, Item extends Named>(
   return Object.fromEntries([...entries].map(([name, { item }]) => [name, item]));
 }
 
-/** A target's checker is named `<target>/<name>`. The bare name is a deprecated alias, kept only if it is unambiguous. */
+/** A target's checker is named `<target>/<name>`. */
 function indexCheckers(owners: readonly Owner[]): NonNullable<Target['checkers']> {
   const entries = owners.flatMap((owner) =>
-    Object.entries(owner.checkers ?? {}).map(([name, create]) => ({ owner: owner.name, name, create })),
+    Object.entries(owner.checkers ?? {}).map(([name, create]) => [`${owner.name}/${name}`, create]),
   );
-  const aliases = entries.filter(
-    ({ name, create }) =>
-      !Object.hasOwn(generalCheckers, name) && entries.every((other) => other.name !== name || other.create === create),
-  );
-  return {
-    ...generalCheckers,
-    ...Object.fromEntries(entries.map(({ owner, name, create }) => [`${owner}/${name}`, create])),
-    ...Object.fromEntries(aliases.map(({ name, create }) => [name, create])),
-  };
+  return { ...generalCheckers, ...Object.fromEntries(entries) };
 }
 
 interface Named {

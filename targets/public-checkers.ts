@@ -16,7 +16,6 @@ type Entry = Prerequisites | ((options: Options) => Prerequisites);
  * @throws HarnessError if a required option is missing. A comparison with it would always pass, or always fail.
  */
 export function createChecker(create: (...args: never[]) => Checker, args: readonly unknown[]): Checker {
-  // Deprecated aliases come last.
   const name = (Object.keys(checkers) as Name[]).find((key) => checkers[key] === create) as Name;
   const options = (args[0] ?? {}) as Options;
   refuseUnknownCheckerOptions(name, args);

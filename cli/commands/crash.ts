@@ -148,7 +148,7 @@ const serviceFlags = [
 ];
 const patternFlags = [
   ...['flaw', 'alone', 'flipBits', 'variant', 'nodes', 'nodeCount', 'duration', 'timeLimit', 'rate'],
-  ...['concurrency', 'workload', 'faultPlan', 'weather', 'workers'],
+  ...['concurrency', 'workload', 'faultPlan', 'workers'],
 ];
 
 function refuseFlags(flags: Flags, names: readonly string[], subject: string): void {

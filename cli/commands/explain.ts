@@ -14,7 +14,7 @@ import { configFlags, shellWord } from '../../harness/core/util/shell.ts';
 import { documentationText, wrap } from '../../reports/text.ts';
 import { contracts } from '../../workloads/contracts/index.ts';
 import { testabilityOf } from '../../workloads/contracts/parts/testability.ts';
-import { fullCheckerName, isBuiltIn, type Kind, ownCheckerText, readReference } from '../help/reference.ts';
+import { isBuiltIn, type Kind, ownCheckerText, readReference } from '../help/reference.ts';
 
 interface Style {
   readonly chalk: ChalkInstance;
@@ -47,9 +47,7 @@ export async function explain(
       .map((chosen) => patternLines(chosen, config, style)),
     ...kinds
       .filter((kind) => Object.hasOwn(registry[kind], name))
-      .map((kind) =>
-        definitionLines(registry, kind, kind === 'checkers' ? fullCheckerName(registry, name) : name, style),
-      ),
+      .map((kind) => definitionLines(registry, kind, name, style)),
   ];
   if (blocks.length === 0) blocks.push(...pointTestBlocks(name, style));
   if (contracts.has(name) && blocks.length > 0)

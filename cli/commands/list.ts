@@ -9,8 +9,8 @@ import { patternsOf } from '../../harness/core/matrix/fault-matrix.ts';
 import type { FailurePattern, Target } from '../../harness/core/model/target.ts';
 import { testsOf } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
-import type { presetNames } from '../../nemeses/presets.ts';
-import { firstSentence, fullCheckerName, isBuiltIn, ownCheckerText, readReference } from '../help/reference.ts';
+import type { presets as presetPlans } from '../../nemeses/presets.ts';
+import { firstSentence, isBuiltIn, ownCheckerText, readReference } from '../help/reference.ts';
 
 interface Flags {
   readonly json?: boolean;
@@ -26,7 +26,7 @@ interface Entry {
 const kinds = ['targets', 'patterns', 'workloads', 'nemeses', 'checkers', 'presets'] as const;
 type Kind = (typeof kinds)[number];
 
-const presets: Readonly<Record<(typeof presetNames)[number], string>> = {
+const presets: Readonly<Record<keyof typeof presetPlans, string>> = {
   none: 'No faults: a baseline.',
   light: 'One small fault at a time, such as a slow link, a short pause or a restart.',
   moderate: 'One fault at a time: partitions, killed and paused processes, slow links and failing disks.',
@@ -115,12 +115,10 @@ function entriesOf(registry: Registry, kind: Kind): readonly Entry[] {
   if (kind === 'presets') return Object.entries(presets).map(([name, about]) => ({ name, about }));
   if (kind !== 'checkers') return Object.values<Entry>(registry[kind]);
   const reference = readReference('checkers');
-  return Object.keys(registry.checkers)
-    .filter((name) => fullCheckerName(registry, name) === name)
-    .map((name) => ({
-      name,
-      about: isBuiltIn('checkers', name, registry) ? firstSentence(reference.get(name) ?? '') : ownCheckerText,
-    }));
+  return Object.keys(registry.checkers).map((name) => ({
+    name,
+    about: isBuiltIn('checkers', name, registry) ? firstSentence(reference.get(name) ?? '') : ownCheckerText,
+  }));
 }
 
 function describeTarget({ kind, label, worlds, untested }: Target): string {

@@ -126,7 +126,7 @@ async function replayOnce(context: Context, { what, stored, opened, asked }: Rep
   const nodes = origin.nodes ?? overrides.nodes;
   const [chosen] = onImage([{ target: origin.target, pattern }], settings.image, { nodes }) as [SelectedPattern];
   refuseWorld(stored === undefined ? inChosenWorld(chosen, resolved) : chosen, world);
-  refuseOptions(context, project, chosen, world, resolved);
+  refuseOptions(project, chosen, world, resolved);
   const log = (text: string): void => context.stderr.write(`${text}\n`);
   const simulation = isSimulatedService(chosen, world)
     ? await prepareServices(context, { chosen: [chosen], nodes, recorded: stored?.header })

@@ -3,7 +3,6 @@
  * manual. Each entry of a page is a section with the heading "### `name`".
  */
 import { readFileSync } from 'node:fs';
-import { checkers as generalCheckers } from '../../checkers/index.ts';
 import type { Registry } from '../../controller/build-registry.ts';
 import { checkers, nemeses, workloads } from '../../targets/built-ins.ts';
 
@@ -29,14 +28,6 @@ export const firstSentence = (markdown: string): string => /^.*?\.(?= [A-Z`]|$)|
 export function isBuiltIn(kind: Kind, name: string, registry: Registry): boolean {
   const definitions: Readonly<Record<string, unknown>> = builtIns[kind];
   return definitions[name] === registry[kind][name];
-}
-
-/** Resolves the deprecated bare name of a target's checker to `<target>/<name>`. */
-export function fullCheckerName({ checkers }: Registry, name: string): string {
-  if (Object.hasOwn(generalCheckers, name)) return name;
-  return (
-    Object.keys(checkers).find((other) => other.endsWith(`/${name}`) && checkers[other] === checkers[name]) ?? name
-  );
 }
 
 /** A checker factory has no description at run time. */

@@ -8,7 +8,8 @@ const titles: Readonly<Record<Scope, string>> = {
   'written-points': 'Tests of points without a test suite',
   contract:
     'The scenarios of `implements` (the pattern `generated` does take --duration, and --search with --keep-going)',
-  'named-nodes': 'The scenarios of a service that lists its nodes by name',
+  'named-nodes': 'A service that lists its nodes by name',
+  'no-buggy-variant': 'A test without a flaw, if the variant is `buggy`',
   search: 'The pattern `generated` with --search',
   load: 'Tests under load: the other tests of a service, and most built-in patterns',
   steps: 'Built-in patterns that play a scenario, such as `vitess/reshard`',

@@ -6,10 +6,12 @@ import { abstained, type Checker, type Verdict } from '../../harness/core/model/
 
 interface Evidence {
   readonly what: string;
-  /** The first `HistoryHeader.revision` that has it. */
-  readonly since: number;
+  /** The first `HistoryHeader.revision` that has it. Default: no release with a revision has it. */
+  readonly since?: number;
   isMissedBy(checker: string, history: History): boolean;
 }
+
+const rulesOnGrants = ['one-holder', 'fair', 'breaksDeadlockWithin', 'holder'];
 
 const laterEvidence: readonly Evidence[] = [
   {
@@ -22,12 +24,17 @@ const laterEvidence: readonly Evidence[] = [
     since: 1,
     isMissedBy: (_, { header, events }) => /\/(batch|events)\//.test(header.workload) && events.some(isCutOffRequest),
   },
+  {
+    what: 'whether each answer of `acquire` with further fields was a grant',
+    isMissedBy: (checker, history) => rulesOnGrants.includes(checker) && hasAmbiguousGrants(history),
+  },
 ];
 
 export function checkStored(checker: Checker, history: History): Verdict {
   const { release, revision = 0 } = history.header;
   const missing = laterEvidence.find(
-    ({ since, isMissedBy }) => release === undefined && revision < since && isMissedBy(checker.name, history),
+    ({ since = Number.POSITIVE_INFINITY, isMissedBy }) =>
+      release === undefined && revision < since && isMissedBy(checker.name, history),
   );
   if (missing === undefined) return checker.check(history);
   return abstained(checker.name, `the release that stored this history did not record ${missing.what}`);
@@ -35,3 +42,9 @@ export function checkStored(checker: Checker, history: History): Verdict {
 
 const isCutOffRequest = ({ name, data }: NodeEvent): boolean =>
   name === stubNotes.start && (data as StubArrival).text.length >= longestStubText;
+
+/** Fields that are the same in all grants cannot set a refusal apart. */
+function hasAmbiguousGrants({ operations }: History): boolean {
+  const grants = operations.filter(({ action, completion }) => action === 'acquire' && completion.output);
+  return new Set(grants.map(({ completion }) => completion.notes?.otherFields)).size > 1;
+}

@@ -1,25 +1,25 @@
 /** Refuses the options and the worlds that do not apply to a replay. */
 
-import type { Context } from '../../controller/context.ts';
 import type { Project, SelectedPattern } from '../../controller/lookup.ts';
 import { overridesOf, type ResolvedSettings } from '../../controller/options/options.ts';
-import { refuseInapplicable, testSubject, warnOfIgnored } from '../../controller/options/refuse.ts';
+import { refuseInapplicable, testSubject } from '../../controller/options/refuse.ts';
 import { refuseUnknownSettings } from '../../controller/options/set.ts';
 import { refuseNemeses, refuseWorkload } from '../../controller/options/validate-options.ts';
 import type { WorldKind } from '../../harness/core/model/types.ts';
+import { kindOfPattern } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 
 export function refuseOptions(
-  context: Context,
   project: Project,
   chosen: SelectedPattern,
   world: WorldKind,
   resolved: ResolvedSettings,
 ): void {
-  const { settings } = resolved;
-  // A replay accepts the flags of the load for every kind of test.
-  refuseInapplicable([testSubject(chosen, world)], resolved, ['image', 'allowSuiteFailure']);
-  warnOfIgnored(context, [testSubject(chosen, world, settings)], resolved);
+  const { settings, origins } = resolved;
+  // A config key may be meant for the other tests of the run that printed this command.
+  const ofLoad = (['rate', 'nemesis', 'faultPlan', 'nodes'] as const).filter((name) => origins[name] === 'flag');
+  const checked = kindOfPattern(chosen.pattern) === 'contract' ? ofLoad : [];
+  refuseInapplicable([testSubject(chosen, world, settings)], resolved, ['image', 'allowSuiteFailure', ...checked]);
   refuseUnknownSettings(chosen.target, overridesOf(settings).set);
   refuseNemeses(settings, project);
   refuseWorkload(settings, [chosen], project);

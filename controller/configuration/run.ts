@@ -6,7 +6,7 @@ import type { Target } from '../../harness/core/model/target.ts';
 import type { Context } from '../context.ts';
 import type { Project, SelectedPattern } from '../lookup.ts';
 import { type ResolvedSettings, type Settings, table } from '../options/options.ts';
-import { refuseInapplicable, warnOfIgnored } from '../options/refuse.ts';
+import { refuseInapplicable } from '../options/refuse.ts';
 import { settingsNotFor } from '../options/restrictions.ts';
 import { exitCodeOfSuite } from '../results/outcome.ts';
 import { onImage } from '../running/against.ts';
@@ -22,7 +22,6 @@ export async function runConfiguration(
   resolved: ResolvedSettings,
 ): Promise<number> {
   const settings = settingsFor(resolved);
-  warnOfIgnored(context, [{ name: '--system-config', scopes: ['configuration'] }], resolved);
   const { project, configured: plain, flags } = configureProject(opened, base, resolved.settings, context.folder);
   const all = onImage(
     plain.target.patterns.map((pattern) => ({ target: plain.target, pattern })),

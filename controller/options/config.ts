@@ -13,7 +13,6 @@ import { withLateBinding } from '../../harness/worlds/common/late-binding.ts';
 import type { ConfigInput } from './define-config.ts';
 import { knownFailure } from './keys/config.ts';
 import { applyOfflineKey } from './offline.ts';
-import type { Row } from './row.ts';
 import { table } from './table.ts';
 import { suggestion } from './values.ts';
 
@@ -83,8 +82,7 @@ function validate(config: unknown, file: string): asserts config is ConfigInput 
     throw invalid('does not export a config as its default', 'Write `export default defineConfig({ … })`.');
   }
   const keys = [...definitionKeys, 'builtIn', 'publicVariables', 'knownFailures', ...Object.keys(table)];
-  const deprecatedKeys = Object.values<Row<unknown>>(table).map(({ former }) => former);
-  const unknown = Object.keys(config).find((key) => !keys.includes(key) && !deprecatedKeys.includes(key));
+  const unknown = Object.keys(config).find((key) => !keys.includes(key));
   if (unknown !== undefined) {
     throw invalid(`has an unknown key \`${unknown}\``, suggestion(unknown, keys, `Valid keys: ${keys.join(', ')}.`));
   }

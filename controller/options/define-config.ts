@@ -33,12 +33,7 @@ type SettingDefaults = {
 };
 
 /** The argument of `defineConfig`: a `Config` whose targets may have durations as text. */
-export interface ConfigInput extends Definitions, SettingDefaults {
-  /** @deprecated Use `faultPlan`. */
-  readonly weather?: WrittenAs['faultPlan'];
-  /** @deprecated Use `guided`. */
-  readonly breed?: boolean;
-}
+export interface ConfigInput extends Definitions, SettingDefaults {}
 
 /**
  * The contents of `pitchpole.config.ts`: your own targets, workloads and nemeses, and a default for any flag of

@@ -58,12 +58,6 @@ describe('readFaultPlan', () => {
     expect(readFaultPlan(faultPlanText(own), '--fault-plan')).toEqual(own);
   });
 
-  it('gives the deprecated preset names the same plans', () => {
-    const { none, light, moderate, severe } = presets;
-    const deprecated = ['calm', 'breeze', 'gale', 'hurricane'].map((name) => readFaultPlan(name, '--fault-plan'));
-    expect(deprecated).toEqual([none, light, moderate, severe]);
-  });
-
   it('converts durations in options', () => {
     expect(read({ nemesis: 'slow', lasts: '1s', options: { meanMs: '0.2s' } })).toMatchObject([
       { options: { meanMs: 200 } },

@@ -18,7 +18,7 @@ import { type Duration, parseDuration } from '../../harness/core/util/duration.t
 import { errorMessage, HarnessError } from '../../harness/core/util/errors.ts';
 import { nestingProblemOf } from '../../harness/core/util/input-limits.ts';
 import { decodeText } from '../../harness/histories/formats/decode.ts';
-import { presetNames, presets } from '../../nemeses/presets.ts';
+import { presets } from '../../nemeses/presets.ts';
 import { suggestion } from './values.ts';
 
 /** @throws HarnessError that names the invalid part. */
@@ -43,8 +43,7 @@ export function readFaultPlan(text: string, name: string): readonly FaultPlan[] 
 /** The inverse of `readFaultPlan`. A preset is printed by name, because its JSON fills a screen. */
 export function faultPlanText(plan: readonly FaultPlan[]): string {
   const json = JSON.stringify(plan.map((part) => mapSpans(part, withUnitIfShort)));
-  const named = Object.entries(presets);
-  const preset = named.find(([, each]) => each === plan) ?? named.find(([, each]) => JSON.stringify(each) === json);
+  const preset = Object.entries(presets).find(([, each]) => JSON.stringify(each) === json);
   return preset?.[0] ?? json;
 }
 
@@ -58,6 +57,7 @@ function withUnitIfShort(span: SpanInput): SpanInput {
 }
 
 function readFile(path: string, name: string): Uint8Array {
+  const presetNames = Object.keys(presets);
   try {
     return readFileSync(path);
   } catch (cause) {

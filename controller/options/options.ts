@@ -31,14 +31,10 @@ export const variableOf = (name: string): string =>
 /** Replaces parts of a setting's help text in one command. */
 export type Help = Partial<Pick<Row<unknown>, 'about' | 'fallbackText'>>;
 
-/** The commander options of a setting: its flag, plus hidden ones for its deprecated name and for Maelstrom's. */
+/** The commander options of a setting: its flag, and a hidden one for Maelstrom's name. */
 export function optionsOf(name: SettingName, help?: Help): Option[] {
-  const { flags, also, former } = table[name] as Row<unknown>;
-  const aliases = [also?.flags, former === undefined ? undefined : flags.replace(/--[a-z-]+/, `--${former}`)];
-  return [
-    optionOf(name, help),
-    ...aliases.filter((alias) => alias !== undefined).map((alias) => new Option(alias).hideHelp()),
-  ];
+  const { also } = table[name] as Row<unknown>;
+  return [optionOf(name, help), ...(also === undefined ? [] : [new Option(also.flags).hideHelp()])];
 }
 
 /** The names of all flags and their aliases, in camel case. */
@@ -128,24 +124,22 @@ function resolveSetting(
   environment: Variables,
   config: Readonly<Record<string, unknown>>,
 ): { value: unknown; origin: Origin } {
-  const { flags, also, former, fallback, many, data, read } = table[name] as Row<unknown>;
-  const names = former === undefined ? [name] : [name, former];
+  const { flags, also, fallback, many, data, read } = table[name] as Row<unknown>;
   const parse = (value: unknown, source: string, reader = read): unknown => {
     if (data) return reader(typeof value === 'string' ? value : JSON.stringify(value), source);
     const items = [value].flat().map((item) => scalarText(item, source));
     if (!many) return reader(items.join(','), source);
     return items.flatMap((item) => item.split(',')).map((item) => reader(item, source));
   };
-  const flag = names.find((candidate) => flagValues[candidate] !== undefined);
-  if (flag !== undefined) return { value: parse(flagValues[flag], longFlag(flags)), origin: 'flag' };
+  if (flagValues[name] !== undefined) return { value: parse(flagValues[name], longFlag(flags)), origin: 'flag' };
   const aliasValue = also === undefined ? undefined : flagValues[new Option(also.flags).attributeName()];
   if (also !== undefined && aliasValue !== undefined) {
     return { value: parse(aliasValue, longFlag(also.flags), also.read), origin: 'flag' };
   }
-  const variable = names.map(variableOf).find((candidate) => (environment[candidate] ?? '') !== '');
-  if (variable !== undefined) return { value: parse(environment[variable], variable), origin: 'environment' };
-  const key = names.find((candidate) => config[candidate] !== undefined);
-  if (key !== undefined) return { value: parse(config[key], `\`${key}\` in the config file`), origin: 'config' };
+  const variable = variableOf(name);
+  if (environment[variable]) return { value: parse(environment[variable], variable), origin: 'environment' };
+  if (config[name] !== undefined)
+    return { value: parse(config[name], `\`${name}\` in the config file`), origin: 'config' };
   return { value: many ? [] : fallback, origin: 'default' };
 }
 

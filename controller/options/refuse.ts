@@ -2,12 +2,11 @@
 import type { WorldKind } from '../../harness/core/model/types.ts';
 import { isOpenEnded, isResized, kindOfPattern } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
-import type { Context } from '../context.ts';
 import type { SelectedPattern } from '../lookup.ts';
 import { isSimulatedService } from '../running/simulated-services.ts';
 import { longFlagOf, type ResolvedSettings, type SettingName, type Settings, table } from './options.ts';
 import { runsSuite } from './points.ts';
-import { type Quantifier, restrictions, type Scope, withoutEffect } from './restrictions.ts';
+import { type Quantifier, restrictions, type Scope } from './restrictions.ts';
 
 /** A chosen test, or the world of all tests. */
 interface Subject {
@@ -15,8 +14,6 @@ interface Subject {
   readonly scopes: readonly Scope[];
   /** Settings that it takes, unlike others of its kind. They are then accepted for the whole run. */
   readonly alsoTakes?: readonly SettingName[];
-  /** Settings that have no effect on it, unlike on others of its kind. */
-  readonly alsoIgnores?: readonly SettingName[];
 }
 
 export const worldSubject = (world: WorldKind): Subject => ({ name: `-w ${world}`, scopes: [world] });
@@ -24,15 +21,15 @@ export const worldSubject = (world: WorldKind): Subject => ({ name: `-w ${world}
 export function testSubject(
   selected: SelectedPattern,
   world: WorldKind,
-  { search, nodes }: Partial<Settings> = {},
+  { search, nodes, variant }: Partial<Settings> = {},
 ): Subject {
-  const { target, pattern } = selected;
+  const { pattern } = selected;
   const kind = kindOfPattern(pattern);
   const scopes: Scope[] = [kind];
   if (isSimulatedService(selected, world)) scopes.push('simulated-service');
   if (kind === 'points' && !runsSuite(pattern)) scopes.push('written-points');
-  const needsOtherNodes = kind === 'contract' && nodes !== undefined && nodes !== target.defaultNodes;
-  if (needsOtherNodes && target.withNodes === undefined) scopes.push('named-nodes');
+  if (nodes !== undefined && !canHaveNodes(selected, nodes)) scopes.push('named-nodes');
+  if (variant === 'flawed' && pattern.flaws.length === 0) scopes.push('no-buggy-variant');
   if (!pattern.controls?.some(isOpenEnded)) return { name: pattern.id, scopes };
   const playsRounds = world === 'sim' && pattern.controls.some(({ scenario }) => scenario.steps?.hasEpisodes);
   const alsoTakes: SettingName[] = playsRounds ? ['duration', 'shrinkFor'] : ['duration'];
@@ -44,6 +41,14 @@ export function testSubject(
   };
 }
 
+/** The nodes of a Compose file do not follow `--nodes`. */
+function canHaveNodes({ target, pattern }: SelectedPattern, count: number): boolean {
+  if (count === target.defaultNodes) return true;
+  if (kindOfPattern(pattern) === 'contract') return target.withNodes !== undefined;
+  const sizeWith = (nodes: number): number => Object.keys(target.roles(nodes)).length;
+  return sizeWith(count) !== sizeWith(target.defaultNodes);
+}
+
 /** @throws HarnessError if `nodes` is set, but not by the flag, and only contracts are chosen. They would all ignore it. */
 export function refuseNodesKey(chosen: readonly SelectedPattern[], { origins }: ResolvedSettings): void {
   const ignoresIt = ({ pattern }: SelectedPattern): boolean =>
@@ -53,16 +58,6 @@ export function refuseNodesKey(chosen: readonly SelectedPattern[], { origins }: 
       'The setting `nodes` does not apply to contracts.',
       'Use --nodes, or change `nodes` of the service.',
     );
-}
-
-/** Only a flaw has a buggy variant, and the nodes of a Compose file do not follow `--nodes`. */
-export function ignoredSettings({ target, pattern }: SelectedPattern, { variant, nodes }: Settings): SettingName[] {
-  const ignored: SettingName[] = [];
-  if (variant === 'flawed' && pattern.flaws.length === 0) ignored.push('variant');
-  const sizeWith = (count: number): number => Object.keys(target.roles(count)).length;
-  const isOther = nodes !== undefined && nodes !== target.defaultNodes;
-  if (isOther && sizeWith(nodes) === sizeWith(target.defaultNodes)) ignored.push('nodes');
-  return ignored;
 }
 
 /**
@@ -90,22 +85,6 @@ export function refuseInapplicable(
         throw badUsage(`${setting} ${problem(`\`${example.name}\``)}.`, hint);
       }
     }
-  }
-}
-
-/** Names each flag that is `withoutEffect` on all of the subjects. */
-export function warnOfIgnored(
-  { stderr }: Pick<Context, 'stderr'>,
-  subjects: readonly Subject[],
-  { origins }: ResolvedSettings,
-): void {
-  const ignoredBy = ({ scopes, alsoIgnores = [] }: Subject): SettingName[] =>
-    scopes.flatMap((scope) => withoutEffect[scope] ?? []).concat(alsoIgnores);
-  const [example] = subjects;
-  if (example === undefined) return;
-  for (const name of ignoredBy(example)) {
-    if (origins[name] === 'flag' && subjects.every((subject) => ignoredBy(subject).includes(name)))
-      stderr.write(`${longFlagOf(name)} has no effect with \`${example.name}\`. Remove it.\n`);
   }
 }
 

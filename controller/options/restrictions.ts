@@ -8,8 +8,10 @@ import type { SettingName } from './options.ts';
 import type { Group } from './row.ts';
 import { table } from './table.ts';
 
-/** What a test is, or where it runs. `written-points` is a test of points whose requests do not come from a suite. `named-nodes` is a contract
- * that cannot have the number of nodes that was asked for. */
+/**
+ * What a test is, or where it runs. `written-points` is a test of points whose requests do not come from a suite. `named-nodes` is a test
+ * that cannot have the number of nodes that was asked for, and `no-buggy-variant` one that lacks the variant that was asked for.
+ */
 export type Scope =
   | PatternKind
   | WorldKind
@@ -17,7 +19,8 @@ export type Scope =
   | 'simulated-service'
   | 'configuration'
   | 'search'
-  | 'named-nodes';
+  | 'named-nodes'
+  | 'no-buggy-variant';
 
 /** Of the chosen tests, how many must be unable to take a setting before it is refused. */
 export type Quantifier = 'any' | 'all';
@@ -68,8 +71,7 @@ export const restrictions: readonly Restriction[] = [
       'build',
       'keepCluster',
       'allowAddress',
-      'list',
-      'allowSuiteFailure',
+      ...pointSettings,
     ],
     notFor: ['configuration'],
     refusesFlag: 'all',
@@ -80,6 +82,18 @@ export const restrictions: readonly Restriction[] = [
     notFor: ['process'],
     refusesValue: 'all',
     problem: () => 'is for patterns and does not apply to Maelstrom programs',
+  },
+  {
+    settings: ['grep', 'variant'],
+    notFor: ['process'],
+    refusesFlag: 'all',
+    problem: () => 'is for patterns and does not apply to Maelstrom programs',
+  },
+  {
+    settings: ['variant'],
+    notFor: ['no-buggy-variant'],
+    refusesFlag: 'all',
+    problem: () => 'does not apply: none of the chosen tests has a buggy variant',
   },
   {
     settings: ['guided', 'skipCoverage'],
@@ -117,7 +131,7 @@ export const restrictions: readonly Restriction[] = [
     hint: 'Remove it.',
   },
   {
-    settings: ['allowAddress'],
+    settings: ['allowAddress', 'keepCluster'],
     notFor: ['sim', 'process'],
     refusesFlag: 'all',
     problem: () => 'is for containers only',
@@ -229,16 +243,6 @@ export const restrictions: readonly Restriction[] = [
     hint: 'Remove it. To search longer, use --seeds.',
   },
 ];
-
-/** Flags that do nothing here, but that earlier releases accepted. Refusing them would break a job that works, so they get a warning. */
-export const withoutEffect: Readonly<Partial<Record<Scope, readonly SettingName[]>>> = {
-  sim: ['keepCluster'],
-  process: ['keepCluster', 'grep', 'variant'],
-  configuration: ['point', 'action', 'points', 'budget', 'keepGoing'],
-  // `run` refuses these, and `replay` does not.
-  contract: ['rate', 'nemesis', 'faultPlan'],
-  'named-nodes': ['nodes'],
-};
 
 export const settingsNotFor = (scope: Scope): SettingName[] =>
   restrictions.filter(({ notFor }) => notFor.includes(scope)).flatMap(({ settings }) => settings);

@@ -16,8 +16,6 @@ export interface Row<T> {
   readonly flags: string;
   /** Maelstrom's name for the flag, with its own parser if the format differs. Accepted, but not shown in the help. */
   readonly also?: { readonly flags: string; readonly read?: Reader<T> };
-  /** A deprecated name that is still accepted as a flag, environment variable and config key. */
-  readonly former?: string;
   readonly about: string;
   /** Set by `inGroup`. */
   readonly group?: Group;

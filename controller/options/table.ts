@@ -101,7 +101,6 @@ const loadAndFaults = inGroup('Load and faults', {
   }),
   faultPlan: optional({
     flags: '--fault-plan <plan>',
-    former: 'weather',
     about: "Replace the pattern's faults with a preset (none, light, moderate, severe), a JSON file or inline JSON",
     read: readFaultPlan,
     fallbackText: fromPattern,
@@ -186,7 +185,6 @@ const execution = inGroup('Execution', {
   ),
   guided: {
     ...toggle('--guided', 'Use coverage-guided search: mutate the faults of runs that reach new behavior (sim only)'),
-    former: 'breed',
   } as Row<boolean>,
   sabotage: toggle('--sabotage', 'Inject wrong client results to verify that the checkers detect them'),
   stopEarly: toggle('--stop-early', 'End a run as soon as an online checker, such as linearizable, finds a violation'),

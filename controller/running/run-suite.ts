@@ -208,9 +208,7 @@ function replayInfoOf(finding: Finding, request: SuiteRequest, overrides: Overri
   // A test of points may have run only on another one's stack.
   const shared = kind === 'points' ? clusters?.provenanceOf(name) : undefined;
   const provenance = clusters?.provenanceOf(pattern.id) ?? shared ?? provenances?.[name];
-  // A contract ignores the config key `nodes`, but its replay would follow the flag.
-  const { nodes: _, ...withoutNodes } = overrides;
-  const applied = kind === 'contract' && !isResized(pattern) ? withoutNodes : overrides;
+  const applied = kind === 'contract' ? overridesOfContract(pattern, overrides) : overrides;
   const changes = changesOf(request, kind === 'points' ? overridesOfPoints(overrides) : applied);
   if (shortcut !== undefined) return { provenance, command: shortcut.command, flags: shortcutFlags(request, seed) };
   const target = project.registry.targets[name];
@@ -223,6 +221,12 @@ function replayInfoOf(finding: Finding, request: SuiteRequest, overrides: Overri
       ...suiteFlags(request.settings, own),
     ],
   };
+}
+
+/** A contract ignores these config keys, and its replay would refuse them as flags. */
+function overridesOfContract(pattern: Finding['pattern'], overrides: Overrides): Overrides {
+  const { nodes, rate: _rate, nemesis: _nemesis, faultPlan: _faultPlan, ...others } = overrides;
+  return isResized(pattern) ? { ...others, ...defined({ nodes }) } : others;
 }
 
 const shortcutFlags = (

@@ -21,13 +21,11 @@ import { asProgram } from '../maelstrom/options.ts';
 import { scenarioList, searchHints, underFlags, underList, withinBudget, withScenario } from '../options/contracts.ts';
 import { overridesOf, type ResolvedSettings, type Settings } from '../options/options.ts';
 import {
-  ignoredSettings,
   refuseInapplicable,
   refuseNodesKey,
   refusePointConflicts,
   refuseWithSabotage,
   testSubject,
-  warnOfIgnored,
   worldSubject,
 } from '../options/refuse.ts';
 import { programSettings } from '../options/restrictions.ts';
@@ -77,7 +75,6 @@ export async function run(
   refuseWithSabotage(asked);
   refuseNemeses(asked, project);
   if (asked.world === 'process') {
-    warnOfIgnored(context, [worldSubject('process')], settled);
     return (await import('../maelstrom/run-program.ts')).runProgram(
       context,
       asked,
@@ -108,10 +105,7 @@ export async function runSelection(context: Context, request: Request): Promise<
   const selected = underList(withScenario(request.chosen, settings.scenario), filters, settings, log);
   const chosen = withinBudget(underFlags(selected, filters, request, log), settings);
   const { image, against, nodes } = settings;
-  const tests = chosen.map((selected) => ({
-    ...testSubject(selected, settings.world, settings),
-    alsoIgnores: ignoredSettings(selected, settings),
-  }));
+  const tests = chosen.map((selected) => testSubject(selected, settings.world, settings));
   // No test shrinks on containers, so the advice to choose another test would be wrong.
   refuseInapplicable([worldSubject(settings.world)], request, ['shrinkFor']);
   refuseInapplicable(tests, request);
@@ -123,8 +117,6 @@ export async function runSelection(context: Context, request: Request): Promise<
     return 0;
   }
   refuseInapplicable([worldSubject(settings.world)], request);
-  warnOfIgnored(context, [worldSubject(settings.world)], request);
-  warnOfIgnored(context, tests, request);
   const wanted = onImage(chosen, image, { nodes });
   const baseline = against === undefined ? undefined : baselineImages(image, against);
   const others = onImage(chosen, baseline, { nodes, flag: '--against' });

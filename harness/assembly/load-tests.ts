@@ -114,7 +114,7 @@ function testsOf(service: TestedService, nodes: readonly NodeId[]): Readonly<Rec
   const hookNames = Object.keys(service.hooks ?? {}).filter((hook) => !isForSearch(hook));
   const hooks: FaultPlan | undefined = hookNames.length === 0 ? undefined : { parallel: hookRules(hookNames) };
   const testOf = (name: string): Test => {
-    if (name === 'none' || name === 'calm') return { faults: [], duration: usualDuration };
+    if (name === 'none') return { faults: [], duration: usualDuration };
     if (name === 'hooks' && hooks !== undefined) return { faults: [hooks], duration: usualDuration };
     if (name === 'takeover') return slowTakeovers(keepsData(service, nodes));
     const round = Object.hasOwn(rounds, name) ? rounds[name] : undefined;

@@ -6,7 +6,6 @@
  */
 
 import type { ActiveFault, Capability, Cluster, FaultContext, Heal, Nemesis } from '../core/faults/cluster.ts';
-import { injectionOf } from '../core/faults/cluster.ts';
 import type { Load, LoadAbility } from '../core/faults/load.ts';
 import type { Recorder } from '../core/history/history.ts';
 import { exitGracePeriod, fatalNeeds, isReversible } from '../core/measure/deaths.ts';
@@ -229,7 +228,7 @@ async function injectAndHeal(
   let healOwn: Heal | undefined;
   if (skipped === undefined) {
     try {
-      healOwn = await injectionOf(nemesis)(context, options);
+      healOwn = await nemesis.inject(context, options);
     } catch (error) {
       if (error instanceof HarnessError) failed(error);
       else if (injected.every(({ took }) => took)) addEvidence(failure(error), injected, 'threw an error');

@@ -54,7 +54,7 @@ describe('faults', () => {
     const { history } = await run(
       withFault(
         {
-          inject: (context) => injectInto(context, context.cluster.kill(['n1'])),
+          inject: (context) => injectInto(context, context.cluster.inject({ kind: 'kill', nodes: ['n1'] })),
         },
         { faults: [{ nemesis: 'test', first: [0, 0], lasts: [seconds(99), seconds(99)] }] },
       ),
@@ -77,7 +77,7 @@ describe('faults', () => {
       withFault({
         async inject({ cluster, record, inflict }) {
           record(['n1'], 'half a fault');
-          await inflict(cluster.kill(['n1']));
+          await inflict(cluster.inject({ kind: 'kill', nodes: ['n1'] }));
           throw new Error('the engine went away');
         },
       }),
@@ -111,10 +111,12 @@ describe('faults', () => {
         registries: {
           workloads,
           nemeses: {
-            slow: nemesisOf([], (cluster) => cluster.spoilDisk(['n1'], { kind: 'disk-slow', by: milliseconds(50) })),
-            pause: nemesisOf([], (cluster) => cluster.pause(['n1'])),
+            slow: nemesisOf([], (cluster) =>
+              cluster.inject({ kind: 'disk-slow', by: milliseconds(50), nodes: ['n1'] }),
+            ),
+            pause: nemesisOf([], (cluster) => cluster.inject({ kind: 'pause', nodes: ['n1'] })),
             failing: nemesisOf(['disk-error'], (cluster) =>
-              cluster.spoilDisk(['n1'], { kind: 'disk-error', share: 1 }),
+              cluster.inject({ kind: 'disk-error', share: 1, nodes: ['n1'] }),
             ),
           },
         },
@@ -143,14 +145,18 @@ describe('faults', () => {
   });
 
   test.each<[string, (cluster: Cluster) => Promise<ActiveFault>, RegExp]>([
-    ['damage', (cluster) => cluster.rot(['n2'], { kind: 'bit-flip', bits: 1 }), /^n2.*disk/],
-    ['cut off', (cluster) => cluster.cut(new Map()), /link/],
-    ['command', (cluster) => cluster.control('n2', {}, {}), /^n2 is down/],
+    [
+      'damage',
+      (cluster) => cluster.inject({ kind: 'disk-rot', nodes: ['n2'], corruption: { kind: 'bit-flip', bits: 1 } }),
+      /^n2.*disk/,
+    ],
+    ['cut off', (cluster) => cluster.inject({ kind: 'cut', grudge: new Map() }), /link/],
+    ['command', (cluster) => cluster.inject({ kind: 'control', node: 'n2', command: {}, undo: {} }), /^n2 is down/],
   ])('a fault with nothing to %s is skipped with a reason', async (what, inject, reason) => {
     const { history, doubts } = await run(
       withFault({
         async inject({ cluster, record, inflict }) {
-          if (what === 'command') await cluster.kill(['n2']);
+          if (what === 'command') await cluster.inject({ kind: 'kill', nodes: ['n2'] });
           record(['n2'], what);
           await inflict(inject(cluster));
           return undefined;
@@ -191,7 +197,7 @@ describe('faults', () => {
       withFault({
         async inject({ cluster, record, inflict, over }) {
           record(['n1'], 'loop');
-          const active = await inflict(cluster.pause(['n1']));
+          const active = await inflict(cluster.inject({ kind: 'pause', nodes: ['n1'] }));
           return async () => {
             log.push(`over ${over()}`);
             await active.heal();
@@ -210,7 +216,7 @@ describe('faults', () => {
       run({
         ...withFault({
           needs: ['disk-full'],
-          inject: (context) => injectInto(context, context.cluster.spoilDisk(['n1'], { kind: 'disk-full' })),
+          inject: (context) => injectInto(context, context.cluster.inject({ kind: 'disk-full', nodes: ['n1'] })),
         }),
         ...change,
       });
@@ -248,10 +254,12 @@ describe('faults', () => {
         registries: {
           workloads,
           nemeses: {
-            slow: nemesisOf([], (cluster) => cluster.spoilDisk(['n1'], { kind: 'disk-slow', by: milliseconds(100) })),
-            pause: nemesisOf([], (cluster) => cluster.pause(['n1'])),
+            slow: nemesisOf([], (cluster) =>
+              cluster.inject({ kind: 'disk-slow', by: milliseconds(100), nodes: ['n1'] }),
+            ),
+            pause: nemesisOf([], (cluster) => cluster.inject({ kind: 'pause', nodes: ['n1'] })),
             failing: nemesisOf(['disk-error'], (cluster) =>
-              cluster.spoilDisk(['n1'], { kind: 'disk-error', share: 1 }),
+              cluster.inject({ kind: 'disk-error', share: 1, nodes: ['n1'] }),
             ),
           },
         },
@@ -292,7 +300,7 @@ describe('faults', () => {
       }),
     };
     const options = withFault({
-      inject: (context) => injectInto(context, context.cluster.pause(['n1'])),
+      inject: (context) => injectInto(context, context.cluster.inject({ kind: 'pause', nodes: ['n1'] })),
     });
     const result = run({
       ...options,
@@ -342,7 +350,7 @@ describe('interruption', () => {
     const controller = new AbortController();
     const fault = withFault(
       {
-        inject: (context) => injectInto(context, context.cluster.kill(['n1'])),
+        inject: (context) => injectInto(context, context.cluster.inject({ kind: 'kill', nodes: ['n1'] })),
       },
       { duration: seconds(100), faults: [{ nemesis: 'test', first: [0, 0], lasts: [seconds(90), seconds(90)] }] },
     );

@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { runOnce as publicRunOnce } from '../../api/wrappers.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import { nemeses, notebook, scenario, workloads } from './notebook.fixture.ts';
 import { quiet, run } from './run.fixture.ts';
@@ -59,7 +58,7 @@ describe('the result of a run', () => {
   });
 });
 
-test('the former option names give the same history as the current ones', async () => {
+test('a header has the variant, the settings, the script and its world', async () => {
   const script = scriptOf((await run()).history, quiet.duration);
   const base = {
     target: notebook,
@@ -70,12 +69,10 @@ test('the former option names give the same history as the current ones', async 
   } as const;
   const settings = { sync: false };
   const current = await runOnce({ ...base, variant: 'flawed', settings, script, sourceWorld: 'docker' });
-  const former = await publicRunOnce({ ...base, twin: 'flawed', variant: settings, story: script, cameFrom: 'docker' });
   expect(current.history.header).toMatchObject({
     twin: 'flawed',
     variant: settings,
     story: script,
     cameFrom: 'docker',
   });
-  expect(JSON.stringify(former.history)).toBe(JSON.stringify(current.history));
 });

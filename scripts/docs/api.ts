@@ -78,7 +78,7 @@ export function apiPage(): string {
   return page(
     'API',
     'Each heading is a name that you can import. A type without a heading is not exported, and the entries that use it define it or link to it.',
-    'The package also exports its two checker libraries, as `pitchpole/porcupine-ts` and `pitchpole/elle-ts`. Deprecated exports are not listed here: your editor shows their replacements.',
+    'The package also exports its two checker libraries, as `pitchpole/porcupine-ts` and `pitchpole/elle-ts`.',
     ...Object.entries(entryPoints).flatMap(([module, file]) => {
       const { text, example } = parseDoc(headerOf(file));
       const values = apiEntries.filter((entry) => entry.module === module && !isType(entry.declaration));
@@ -92,7 +92,7 @@ export function apiPage(): string {
 }
 
 function readEntries(): Entry[] {
-  // The list that `api/exports.test.ts` keeps up to date. Deprecated names have a fourth column.
+  // The list that `api/exports.test.ts` keeps up to date.
   const list = read(fromRoot('api/exports.txt'));
   const entries = Object.entries(entryPoints).flatMap(([module, file]) =>
     ['value', 'type']
@@ -126,7 +126,7 @@ function section(entry: Entry, supporting: readonly Declaration[], { nameOf, lin
   const shown = [...codeOf(entry), ...supporting];
   const isIn = (types: readonly Declaration[], type: Declaration): boolean => types.map(keyOf).includes(keyOf(type));
   const inherited = (isType(declaration) ? membersOf(declaration) : []).filter(
-    (member) => !isIn([declaration], member.owner) && !member.text.startsWith('Deprecated'),
+    (member) => !isIn([declaration], member.owner),
   );
   const parents = groupsOf(inherited, ({ owner }) => keyOf(owner)).map((members) => {
     const [{ owner }] = members;

@@ -2,7 +2,6 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Cluster } from '../../harness/core/faults/cluster.ts';
-import { methodsOf } from '../../harness/core/faults/cluster-methods.ts';
 import { seconds } from '../../harness/core/model/define.ts';
 import type { ClientFactory, Connection, Target } from '../../harness/core/model/target.ts';
 import type { Completion, Invocation, NodeId } from '../../harness/core/model/types.ts';
@@ -115,7 +114,6 @@ const loopbackWorld =
     const after = (delay: number, action: () => void): void => at(now() + delay, action);
     const refuse = (): Promise<never> => Promise.reject(new Error('the loopback world supports no faults'));
     const cluster: Cluster = {
-      ...methodsOf(refuse),
       world: 'docker',
       nodes,
       roles,

@@ -2,7 +2,7 @@
 
 import type { Definitions, KnownFailure } from '#harness/config';
 import { checkedElsewhere, type Fields, mapOf, shapeOf, strictShapeOf } from '#harness/config-keys';
-import type { DefinedNemesis } from '#harness/core/faults/cluster';
+import type { Nemesis } from '#harness/core/faults/cluster';
 import type { FaultExclusion, FaultModel } from '#harness/core/matrix/fault-model';
 import type { TargetInput } from '#harness/core/model/inputs';
 import type { StubEffect } from '#harness/core/model/stack/stub';
@@ -69,7 +69,7 @@ function unknownSettings({ name, reference = {}, scenario }: Service): string[] 
 }
 
 const effects = mapOf(shapeOf<Exclude<StubEffect, string>>({ undoes: 0 }));
-const nemesis = shapeOf<DefinedNemesis>({
+const nemesis = shapeOf<Nemesis>({
   name: 0,
   about: 0,
   needs: 0,
@@ -77,7 +77,6 @@ const nemesis = shapeOf<DefinedNemesis>({
   options: 0,
   validate: 0,
   inject: 0,
-  strike: 0,
 });
 const workloadKeys = shapeOf<NonNullable<Workload['keys']>>({ count: 0, of: 0 });
 const workload = shapeOf<Workload>({

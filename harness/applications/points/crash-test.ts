@@ -15,7 +15,6 @@ import { retryWithoutFaults } from './learn/branches.ts';
 import { coverageOf, describeOmissions, effectOf } from './learn/coverage.ts';
 import type { ActionProfile, CrashPoint } from './plan/crash-points.ts';
 import { byLikelihood } from './plan/order.ts';
-import { pointsNamed } from './plan/selection.ts';
 import { type Account, accountOfCalls } from './report/account.ts';
 import type { PointTest, Run, Stages } from './run.ts';
 
@@ -70,7 +69,7 @@ function stages({ executor, selection, inconclusive }: Run): Stages<CrashPoint> 
         inconclusive.add(reason);
       return { all: [], ordered: [] };
     },
-    named: pointsNamed,
+    named: (id, all) => all.filter((point) => point.id === id),
     async tryPoint(point) {
       executor.faultPeriod ??= { from: executor.now(), to: Number.POSITIVE_INFINITY };
       executor.progress(['step', '']);

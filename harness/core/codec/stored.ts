@@ -34,9 +34,6 @@ export interface FixedRuns extends Omit<model.Verified<RunResult>, 'failed' | 'i
   readonly unknown: readonly RunResult[];
 }
 
-/** @deprecated Use `FixedRuns`. */
-export type Acquitted = FixedRuns;
-
 export interface FlawEvidence {
   readonly searched: Searched;
   readonly acquitted: FixedRuns;

@@ -10,7 +10,6 @@ import type { Stubs } from '../model/stack/stub.ts';
 import type { Call, Evidence, History, Json, JsonObject, Nanos, NodeId, WorldKind } from '../model/types.ts';
 import type { Random } from '../util/random.ts';
 import type { Activities } from './activity.ts';
-import type { ClusterMethods } from './cluster-methods.ts';
 import type { ReachedSite, SiteWatch } from './crash-sites.ts';
 import type { Capability, FaultSpec } from './faults.ts';
 import type { Load, LoadAbility } from './load.ts';
@@ -200,7 +199,7 @@ export type Topology = Pick<Cluster, 'roles' | 'helpers'> & {
 };
 
 /** The running system under test, as a nemesis sees it. */
-export interface Cluster extends ClusterMethods {
+export interface Cluster {
   /** Where the nodes run: `sim`, `docker` or `process`. */
   readonly world: WorldKind;
   /** Set if the simulator runs unmodified programs, which use TCP as they do in containers. */
@@ -325,10 +324,7 @@ export interface NemesisFacts {
   validate?(options: JsonObject, topology: Topology): void;
 }
 
-/** A named fault injector. `strike` is a deprecated alias of `inject`. */
-export type Nemesis = NemesisFacts & ({ inject: Inject; strike?: Inject } | { inject?: undefined; strike: Inject });
-
-/** A nemesis returned by `defineNemesis`, which has both `inject` and its deprecated alias. */
-export type DefinedNemesis<T extends Nemesis = Nemesis> = T & { readonly inject: Inject; readonly strike: Inject };
-
-export const injectionOf = (nemesis: Nemesis): Inject => nemesis.inject ?? nemesis.strike;
+/** A named fault injector. */
+export interface Nemesis extends NemesisFacts {
+  inject: Inject;
+}

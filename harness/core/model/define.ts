@@ -3,7 +3,7 @@
  * text to numbers.
  */
 
-import { type DefinedNemesis, injectionOf, type Nemesis } from '../faults/cluster.ts';
+import type { Nemesis } from '../faults/cluster.ts';
 import { HarnessError } from '../util/errors.ts';
 import {
   type FlawInput,
@@ -41,14 +41,8 @@ export function defineFlaw(flaw: FlawInput): Flaw {
   return resolveFlaw(flaw);
 }
 
-/**
- * Defines a kind of fault. List it under `nemeses` in the config file, then use its name in fault plans and `--nemesis`.
- * The result has both `inject` and its deprecated alias `strike`.
- */
-export function defineNemesis<const T extends Nemesis>(nemesis: T): DefinedNemesis<T> {
-  const inject = injectionOf(nemesis);
-  return { ...nemesis, inject, strike: inject };
-}
+/** Defines a kind of fault. List it under `nemeses` in the config file, then use its name in fault plans and `--nemesis`. */
+export const defineNemesis = <const T extends Nemesis>(nemesis: T): T => nemesis;
 
 /** Defines the operations that clients perform and the checkers for them. List it under `workloads` in the config file. */
 export const defineWorkload = <const T extends Workload>(workload: T): T => workload;

@@ -82,7 +82,7 @@ export type CompletionNotes = {
   readonly status?: number;
   /** The user's function for a contract's operation returned false. Absent before 0.11.0. */
   readonly declined?: true;
-  /** A hash of the fields besides `token` and `id` in an answer that was taken for the grant of a lock. Absent before 0.11.0. */
+  /** A hash of the fields besides `token` and `id` in an answer that was taken for the grant of a lock. Only from 0.11.0 to 0.13.0. */
   readonly otherFields?: number;
 };
 

@@ -3,7 +3,6 @@
  * service waits for it, so a node that takes no client requests counts as one if it exits with code 0 before the first fault.
  */
 import type { ActiveFault, Cluster } from '../../core/faults/cluster.ts';
-import { methodsOf } from '../../core/faults/cluster-methods.ts';
 import { finishedNote } from '../../core/measure/coverage.ts';
 import type { NodeId } from '../../core/model/types.ts';
 import type { WorldOptions } from '../../core/model/world.ts';
@@ -51,7 +50,7 @@ export function createTasks({ target, roles, recorder }: Pick<WorldOptions, 'tar
       };
       const inspect: Cluster['inspect'] = (node) =>
         finished.has(node) ? Promise.resolve({ state: {}, metrics: {} }) : cluster.inspect(node);
-      return { ...cluster, inject, ...methodsOf(inject), inspect, ...defined({ calls: watched }) };
+      return { ...cluster, inject, inspect, ...defined({ calls: watched }) };
     },
   };
 }

@@ -11,7 +11,6 @@ import { clientProgramId } from '../../core/client-program/model.ts';
 import { activitiesOf } from '../../core/faults/activity.ts';
 import { caughtUp } from '../../core/faults/caught-up.ts';
 import type { Cluster } from '../../core/faults/cluster.ts';
-import { methodsOf } from '../../core/faults/cluster-methods.ts';
 import { type FaultTable, injectFrom } from '../../core/faults/faults.ts';
 import { createAdministration } from '../../core/faults/membership.ts';
 import { countingTraffic } from '../../core/faults/traffic.ts';
@@ -132,7 +131,6 @@ export function createCluster(parts: ClusterParts): Cluster {
     inspect: (id) => inspect(id),
     ...caughtUp(target, ids, (id) => inspect(id)),
     inject,
-    ...methodsOf(inject),
     ...ofProcesses,
     ...(target.progress && { hasProgress: true }),
     ...traps,

@@ -3,7 +3,6 @@
  * share one host, so power, clock, disk and resource faults are not available.
  */
 import type { ActiveFault, Capability, Cluster } from '../../core/faults/cluster.ts';
-import { methodsOf } from '../../core/faults/cluster-methods.ts';
 import { type FaultTable, injectFrom } from '../../core/faults/faults.ts';
 import type { Evidence, Nanos, NodeId } from '../../core/model/types.ts';
 import { assert } from '../../core/util/errors.ts';
@@ -135,7 +134,6 @@ export function createCluster({ roles, machines, router, now, sleep, leader, onC
       };
     },
     inject,
-    ...methodsOf(inject),
     services: { names: serviceNames, inject: injectFrom(serviceFaults, unsupportedCapabilities) },
     hub: leader,
     links: async () => trafficOf(router.network, nodes),

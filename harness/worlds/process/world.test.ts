@@ -90,7 +90,7 @@ describe('a fault', () => {
   const grudge: Grudge = new Map([['n1', ['n2']]]);
 
   it('cut: drops messages on one link in one direction until healed', async () => {
-    const active = await world.cluster.cut(grudge);
+    const active = await world.cluster.inject({ kind: 'cut', grudge: grudge });
     expect(active.evidence.took).toBe(true);
     const [first, second] = [await sample('n1'), await sample('n2')];
     expect(first.n2?.count).toBe(0);
@@ -101,7 +101,7 @@ describe('a fault', () => {
   });
 
   it('hold: delays all messages until healed, and keeps their order', async () => {
-    const active = await world.cluster.hold(grudge);
+    const active = await world.cluster.inject({ kind: 'hold', grudge: grudge });
     expect((await sample('n1')).n2?.count).toBe(0);
     const { how } = await active.heal();
     const held = Number(/\d+/.exec(how)?.[0]);
@@ -126,7 +126,7 @@ describe('a fault', () => {
       const { n2 = silence, n3 = silence } = await sample('n1', whileMs);
       return [shows(n2, n3), shows(n3, n2)];
     };
-    const active = await world.cluster.disturb(['n2'], disturbance);
+    const active = await world.cluster.inject({ ...disturbance, nodes: ['n2'] });
     expect(await isAffected(300)).toEqual([true, false]);
     const { how } = await active.heal();
     expect(how).toMatch(/\b[1-9]\d*\b/);
@@ -142,7 +142,7 @@ describe('a fault', () => {
   const lost = { kind: 'lost', reason: 'timeout' };
 
   it('services: a cut isolates one node from them, but a partition between nodes does not', async () => {
-    const parted = await world.cluster.cut(new Map(nodes.map((node) => [node, nodes])));
+    const parted = await world.cluster.inject({ kind: 'cut', grudge: new Map(nodes.map((node) => [node, nodes])) });
     const active = await world.cluster.services?.inject({ kind: 'cut', grudge: new Map([['lin-kv', ['n1']]]) });
     expect(active?.evidence).toEqual({ took: true, how: expect.stringContaining('n1 ↛ lin-kv') });
     expect(await forward('n1', { type: 'write', key: 'x', value: 1 }, 300)).toEqual(lost);
@@ -172,16 +172,16 @@ describe('a fault', () => {
   });
 
   it('reset: open requests end immediately as indefinite', async () => {
-    const active = await world.cluster.pause(['n2']);
+    const active = await world.cluster.inject({ kind: 'pause', nodes: ['n2'] });
     const asked = ask('n2', 60_000);
     await world.cluster.sleep(50 * ms);
-    await world.cluster.reset(['n2']);
+    await world.cluster.inject({ kind: 'reset', nodes: ['n2'] });
     expect(await asked).toEqual({ kind: 'lost', reason: 'reset' });
     await active.heal();
   });
 
   it('pause: the node does not respond until it resumes', async () => {
-    const active = await world.cluster.pause(['n2']);
+    const active = await world.cluster.inject({ kind: 'pause', nodes: ['n2'] });
     expect(active.evidence).toEqual({ took: true, how: 'n2: its process is in the state T' });
     expect(await ask('n2', 100)).toEqual({ kind: 'lost', reason: 'timeout' });
     await active.heal();
@@ -190,7 +190,7 @@ describe('a fault', () => {
 
   it('kill: the node restarts as a new process in the same folder', async () => {
     const before = await world.cluster.inspect('n2');
-    const active = await world.cluster.kill(['n2']);
+    const active = await world.cluster.inject({ kind: 'kill', nodes: ['n2'] });
     expect(active.evidence.how).toMatch(/^n2: process \d+ ended by SIGKILL$/);
     expect(await ask('n2')).toEqual({ kind: 'refused', reason: 'n2 is down' });
     expect((await active.heal()).took).toBe(true);
@@ -199,18 +199,18 @@ describe('a fault', () => {
   });
 
   it('kill: a heal succeeds even if another kill interrupts the restart', async () => {
-    const first = await world.cluster.kill(['n1']);
+    const first = await world.cluster.inject({ kind: 'kill', nodes: ['n1'] });
     const healed = first.heal();
-    const second = await world.cluster.kill(['n1']);
+    const second = await world.cluster.inject({ kind: 'kill', nodes: ['n1'] });
     expect(await healed).toMatchObject({ took: true, how: expect.stringContaining('took it down again') });
     expect((await second.heal()).took).toBe(true);
     expect(await began('n1')).toBe('again');
   });
 
   it('stop and wipe: the node gets SIGTERM and restarts in an empty folder', async () => {
-    const stopped = await world.cluster.stop(['n2']);
+    const stopped = await world.cluster.inject({ kind: 'stop', nodes: ['n2'] });
     expect(stopped.evidence.how).toContain('ended by SIGTERM');
-    const wiped = await world.cluster.wipe(['n2']);
+    const wiped = await world.cluster.inject({ kind: 'wipe', nodes: ['n2'] });
     // Two faults keep it down, so the first heal does not restart it.
     await stopped.heal();
     expect((await ask('n2')).kind).toBe('refused');

@@ -6,7 +6,6 @@
  */
 import { caughtUp } from '../../core/faults/caught-up.ts';
 import type { Capability, Cluster } from '../../core/faults/cluster.ts';
-import { methodsOf } from '../../core/faults/cluster-methods.ts';
 import { type FaultTable, injectFrom } from '../../core/faults/faults.ts';
 import { createAdministration, membershipMethod } from '../../core/faults/membership.ts';
 import type { Reply } from '../../core/model/target.ts';
@@ -80,7 +79,6 @@ export function createCluster(parts: ClusterParts): Cluster {
       return { state, metrics: { ...process.metrics }, ...(leads === undefined ? {} : { leads }) };
     },
     inject,
-    ...methodsOf(inject),
     async links() {
       acted();
       return trafficOf(network, nodes);

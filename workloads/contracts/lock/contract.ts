@@ -8,6 +8,7 @@ import { transitMargin } from '../parts/limits.ts';
 import { failoverNeeds } from '../parts/replicas/failover.ts';
 import type { Cancellation } from '../parts/sequences/cancellation.ts';
 import { requireNeeds } from '../parts/validation.ts';
+import { answer } from './answer.ts';
 import { cards } from './cards.ts';
 import { generated, sequencesOnly } from './generated.ts';
 import { model } from './model.ts';
@@ -15,7 +16,6 @@ import { type LockOptions, leaseOf, type Promises, promises } from './options.ts
 import { recover } from './recovery.ts';
 import { candidates } from './scenarios/candidates.ts';
 import { doubleGrant } from './scenarios/double-grant.ts';
-import { answer } from './scenarios/grant.ts';
 import { renewals } from './scenarios/renewals.ts';
 import { deadlock, starvation } from './scenarios/waiting.ts';
 

@@ -28,7 +28,6 @@ import type { Promises } from './options.ts';
 import { isGrant, isRefusal } from './rules/holds.ts';
 import { waitsIn } from './rules/queues.ts';
 import { failover } from './scenarios/failover.ts';
-import { readingGrants } from './scenarios/grant.ts';
 import type { Locks, Use } from './scenarios/scenario.ts';
 import { locksOf, tryOperations } from './scenarios/scenario.ts';
 
@@ -84,7 +83,7 @@ function sequences({ promises, service, has, timeout }: Given<Promises>): Sequen
     timingAnomalies: ['stuck-lock', 'late-answer'],
     // Only another node can grant a lock whose lease has ended during a pause.
     ...(lease !== 'none' && service.clientNodes.length > 1 && { pauses: [1.5 * lease] }),
-    adapt: (call, connection) => readingGrants(canceling(call, connection, promises)),
+    adapt: (call, connection) => canceling(call, connection, promises),
     shows: ['grantsWhenFree', 'handsOverWithin'],
     moveMix: has('acquireAndCancel') ? withCancellations(moveMix, canceled) : moveMix,
     describe: (move) =>

@@ -4,13 +4,13 @@ import type { Json } from '#harness/core/model/types';
 import { delayOf, givenOf, problemsOf, seeded } from '../parts/guarded/model.fixture.ts';
 import { pausesNote } from '../parts/sequences/part.ts';
 import { triesCandidates } from '../parts/unpromised.ts';
+import { answer } from './answer.ts';
 import { definition } from './contract.ts';
 import { type Design, flawedDesigns, play, soundDesigns } from './designs.fixture.ts';
 import { model } from './model.ts';
 import { promises } from './options.ts';
 import { expiry } from './rules/expiry.ts';
 import { holdsOf } from './rules/holds.ts';
-import { answer, readingGrants } from './scenarios/grant.ts';
 
 const promised = promises.parse({ lease: '1s', freedWithin: '2s', survives: 'nothing', tokens: true });
 const on = { key: 'k' };
@@ -95,33 +95,13 @@ test('lets a lock be taken from a holder in a deadlock only with `breaksDeadlock
   expect(problemsOf(model(givenOf({ ...promised, breaksDeadlockWithin: 1e8 })), { operations })).toEqual([]);
 });
 
-test.each<[Json, Json | undefined]>([
-  [{ token: 7, ttlMs: 1500, owner: 'owner-1' }, { token: 7 }],
-  [{ token: 7, acquired: true }, { token: 7 }],
-  [{ token: 7, acquired: false }, false],
-  [{ token: 7, holder: 'owner-2' }, false],
-  [{ token: 7, acquired: 0 }, undefined],
-  [{ token: 7, status: 'busy' }, undefined],
-  [{ token: 7, lock: { isMine: false } }, undefined],
-])('reads the answer %j as %j', async (body, expected) => {
-  const call = readingGrants(async () => ({ type: 'ok', output: answer.safeParse(body).data as Json }));
-  expect((await call({ action: 'acquire', input: { owner: 'owner-1' } })).output).toEqual(expected);
-});
-
-test.each<[Json, Json, string]>([
-  [{ token: 1 }, { token: 2, note: 'not granted' }, 'unknown'],
-  [{ token: 1, expiresAt: 1800000000000 }, { token: 2, expiresAt: 1800000000007 }, 'invalid'],
-  [{ token: 1, until: '2027-01-01T10:00:00.000Z' }, { token: 2, until: '2027-01-01T10:00:01.250Z' }, 'invalid'],
-  [{ token: 1, won: 1 }, { token: 2, won: 0 }, 'unknown'],
-  [{ token: 1, ttlMs: 1000, by: 'a' }, { token: 2, ttlMs: 1000, by: 'b' }, 'invalid'],
-  [{ token: 1, acquired: true, at: 0 }, { token: 2, acquired: true, at: 10 }, 'invalid'],
-])('within the lease of %j, the answer %j is %s', async (first, second, expected) => {
-  async function answered(owner: string, body: Json, at: number): Promise<Draft> {
-    const call = readingGrants(async () => ({ type: 'ok', output: answer.parse(body) as Json }));
-    return { ...acquire(owner, true, at), completion: await call({ action: 'acquire', input: { owner } }) };
-  }
-  const operations = [await answered('a', first, 0), await answered('b', second, 10)];
-  expect(rules[0]?.check(historyOf({ operations })).valid).toBe(expected);
+test.each<[Json, boolean]>([
+  [{ token: 7 }, true],
+  [{ id: 'a' }, true],
+  [{}, false],
+  [{ token: 7, note: 'not granted' }, false],
+])('takes the answer %j for a grant: %s', (body, expected) => {
+  expect(answer.safeParse(body).success).toBe(expected);
 });
 
 test.each(['refuses', 'waits'])('accepts a lock that %s under any delay, but not a second holder', (design) =>

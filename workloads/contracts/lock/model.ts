@@ -21,18 +21,15 @@ import { leaseOf, type Promises } from './options.ts';
 import { grantsWhenFree, handovers, holderKeepsLock } from './rules/availability.ts';
 import { expiredGrants } from './rules/expired-grants.ts';
 import { expiry } from './rules/expiry.ts';
-import { withoutGuesses } from './rules/guesses.ts';
 import { byLock, cannotFollow, confirmedHoldsOf, type Hold, holderOf, isGrant } from './rules/holds.ts';
 import { afterWaits } from './rules/late-grants.ts';
 import { deadlocks, fairness, longestWait, shortestWait } from './rules/queues.ts';
 import { silentRetakes } from './rules/retakes.ts';
 
-export const model = ({ promises }: Given<Promises>): readonly Checker[] => [
-  withoutGuesses(oneHolder(promises)),
-  expiry(promises),
-  ...[fairness, deadlocks, holderKeepsLock].map((rule) => withoutGuesses(rule(promises))),
-  ...[grantsWhenFree, handovers, shortestWait, longestWait].map((rule) => rule(promises)),
-];
+export const model = ({ promises }: Given<Promises>): readonly Checker[] =>
+  [oneHolder, expiry, fairness, deadlocks, holderKeepsLock, grantsWhenFree, handovers, shortestWait, longestWait].map(
+    (rule) => rule(promises),
+  );
 
 const name = 'one-holder';
 const maxReported = 5;

@@ -1,12 +1,10 @@
 /** Which actions and points the user has named. */
 
 import { closest } from 'fastest-levenshtein';
-import { isOpaque } from '#harness/core/calls/effects';
 import type { PointInfo } from '#harness/core/test/points';
 import { HarnessError } from '#harness/core/util/errors';
 import type { Application } from '#harness/service/actions/workload';
 import { suggestion } from '#harness/service/mistakes';
-import type { CrashPoint } from './crash-points.ts';
 
 /**
  * The name of a flow stands for all of its steps.
@@ -45,26 +43,4 @@ export function noSuchPoint(id: string, points: readonly PointInfo[]): HarnessEr
     message: `There is no point \`${id}\` among this run's points.`,
     hint: `${ids.length === 0 ? '' : `Did you mean \`${closest(id, ids)}\`? `}A fix can move or remove a point, so after one, run the command without --point.`,
   });
-}
-
-/** The point with this ID, or else those that have replaced it. Empty if there are none. */
-export function pointsNamed(id: string, points: readonly CrashPoint[]): readonly CrashPoint[] {
-  const found = points.find((point) => point.id === id);
-  return found === undefined ? pointsOfExchange(id, points) : [found];
-}
-
-/**
- * An earlier release's ID such as `pay/api/hold/mongo:exchange#2` counted the turns on a link, which include flow control and handshakes. Its
- * number cannot be mapped to one call, so it stands for that fault at every call on the link. A kill before one turn may be
- * a kill after a call, so both kills are included.
- */
-function pointsOfExchange(id: string, points: readonly CrashPoint[]): readonly CrashPoint[] {
-  const [, caller, fault = '', callee] = /^(.+)\/([\w-]+)\/([^/:]+):exchange(#\d+)?$/.exec(id) ?? [];
-  const isKill = (name: string): boolean => name.startsWith('kill');
-  return points.filter(
-    (point) =>
-      point.id.startsWith(`${caller}/${point.fault}/${callee}:`) &&
-      !point.examples.some(isOpaque) &&
-      (point.fault === fault || (isKill(fault) && isKill(point.fault) && !point.isRedundant)),
-  );
 }

@@ -14,7 +14,6 @@ import { isOk } from '../../parts/history.ts';
 import { failoverNemeses, failoverOf, reactionTimeOf, replicasAmong } from '../../parts/replicas/failover.ts';
 import type { Promises } from '../options.ts';
 import { isGrant } from '../rules/holds.ts';
-import { readingGrants } from './grant.ts';
 import { type Locks, locksOf, tryOperations } from './scenario.ts';
 
 /** Limits the contenders' open requests, because each may block a thread of its node. */
@@ -33,7 +32,6 @@ export const failover: ScenarioDefinition<Promises> = {
     duration: 0,
     nemeses: failoverNemeses(promises),
     shows: ['one-holder'],
-    adapt: readingGrants,
     async steps(controls) {
       const { cluster, clientNodes } = controls;
       const locks = locksOf(controls, promises, has('write'));

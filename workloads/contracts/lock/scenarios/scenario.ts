@@ -8,7 +8,6 @@ import type { Need, ScenarioDefinition } from '../../parts/definition.ts';
 import { tryOut } from '../../parts/try-out.ts';
 import { expires, leaseOf, type Promises } from '../options.ts';
 import { earliestExpiry, holderOf, holdsOf, isGrant } from '../rules/holds.ts';
-import { readingGrants } from './grant.ts';
 
 /** What an owner can do with a grant. */
 export type Use = 'release' | 'write' | 'renew' | 'isHeld';
@@ -64,7 +63,6 @@ export const scenario = ({
     duration: seconds(5) + leases * timeToExpire(promises),
     nemeses,
     shows,
-    adapt: readingGrants,
     async steps(controls) {
       const locks = locksOf(controls, promises, has('write'));
       await tryOperations(locks);
