@@ -74,6 +74,7 @@ const layers = [
   { files: ['checkers/{porcupine,elle}'], folders: [], packages: [], seeded: false },
   { files: ['nemeses'], folders: ['core'], packages: [], seeded: true },
   { files: ['workloads'], folders: ['core', 'checkers'], packages: [], seeded: true },
+  { files: ['workloads/search'], folders: ['core', 'checkers', 'workloads'], packages: ['zod'], seeded: true },
   { files: ['workloads/contracts'], ...contractLayer },
   // A rule judges any history, so it may not know how one was made.
   { files: ['workloads/contracts/*/rules', 'workloads/contracts/*/model.ts'], ...contractLayer, never: ['scenarios'] },

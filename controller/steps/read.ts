@@ -4,7 +4,7 @@ import { type Document, isNode, LineCounter, parseDocument } from 'yaml';
 import { z } from 'zod';
 import { truncate } from '../../harness/core/measure/format.ts';
 import type { Changes } from '../../harness/core/model/types.ts';
-import type { Move, Round, RoundStep, Trigger } from '../../harness/core/search/round.ts';
+import type { Round, RoundStep, StoredMove, Trigger } from '../../harness/core/search/round.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { nestingProblemOf, tooDeep } from '../../harness/core/util/input-limits.ts';
@@ -88,7 +88,7 @@ function stepOf(given: object, path: Path, source: Source): RoundStep {
     trigger: { on: trigger, ...z.object(triggers[trigger]).parse(given) } as Trigger,
     delayMs,
     role: role ?? (move === 'return' ? 'all' : 'any'),
-    move: { do: move, ...z.object(moves[move]).parse(given) } as Move,
+    move: { do: move, ...z.object(moves[move]).parse(given) } as StoredMove,
     source: { file: source.file, line },
   };
 }

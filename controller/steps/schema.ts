@@ -1,5 +1,7 @@
 /** What a steps file may contain. A step is one flat mapping, in which the fields of its trigger and of its move stand side by side. */
+
 import { z } from 'zod';
+import { moves as definitions } from '../../workloads/search/moves.ts';
 import { maxNodes } from '../options/values.ts';
 
 const whole = (least: number, most: number): z.ZodNumber => z.number().int().min(least).max(most);
@@ -9,7 +11,6 @@ const name = z.string().min(1);
 const millisecondsFrom = (least: number): z.ZodNumber => z.number().min(least).max(86_400_000);
 const nth = whole(1, 1_000_000).default(1);
 const call = z.enum(['create', 'write', 'truncate', 'allocate', 'link', 'rename', 'remove', 'sync']);
-const crash = z.enum(['kill', 'power']);
 
 /** The fields of each trigger. */
 export const triggers = {
@@ -22,29 +23,7 @@ export const triggers = {
 };
 
 /** The fields of each move. */
-export const moves = {
-  leave: { by: z.enum(['partition', 'pause', 'stop', ...crash.options]), othersReturn: z.boolean().default(false) },
-  return: {},
-  restart: { by: crash },
-  'restart-without': { by: crash },
-  cut: { what: z.enum(['deaf', 'mute', 'link']) },
-  hold: {},
-  stall: {},
-  'lose-answers': { share: z.number().gt(0).max(1) },
-  slow: { byMs: millisecondsFrom(0) },
-  send: { what: z.enum(['requests', 'reads']).default('requests'), count: whole(1, 10_000).default(1) },
-  silence: {},
-  hook: { name },
-  'change-members': { whom: z.enum(['leader', 'another']).optional() },
-  'call-each': {},
-  roll: {},
-  'hang-disk': {},
-  flood: { count: whole(1, 1_000_000) },
-  upgrade: { back: z.boolean().default(false) },
-  damage: { by: z.enum(['bit-flip', 'cut-short', 'wipe']) },
-  'crash-at-site': { sites: z.array(name).min(1).optional() },
-  fault: { kind: name, choice: whole(0, 10_000).default(0) },
-};
+export const moves = Object.fromEntries(definitions.map(({ name, fields }) => [name, fields]));
 
 const namesOf = <Table extends object>(table: Table): [keyof Table & string] =>
   Object.keys(table) as [keyof Table & string];

@@ -1,20 +1,8 @@
 /** Validates a stored round, which a user may have edited. A step that the player does not know would test nothing. */
 import { episodeNote } from '../core/measure/episodes.ts';
 import { unknownNode } from '../core/model/types.ts';
-import type { Move, Trigger } from '../core/search/round.ts';
-import {
-  boolean,
-  count,
-  type Fields,
-  type Issue,
-  listOf,
-  number,
-  object,
-  oneOf,
-  optional,
-  string,
-  variants,
-} from './schema.ts';
+import type { Trigger } from '../core/search/round.ts';
+import { count, type Fields, type Issue, listOf, number, object, oneOf, optional, string, variants } from './schema.ts';
 
 const trigger = variants<Trigger['on']>('on', {
   time: {},
@@ -25,31 +13,8 @@ const trigger = variants<Trigger['on']>('on', {
   message: { nth: count },
 });
 
-const crash = oneOf('kill', 'power');
-
-const move = variants<Move['do']>('do', {
-  leave: { by: oneOf('partition', 'pause', 'kill', 'power', 'stop'), othersReturn: boolean },
-  return: {},
-  restart: { by: crash },
-  'restart-without': { by: crash },
-  cut: { what: oneOf('deaf', 'mute', 'link') },
-  hold: {},
-  stall: {},
-  'lose-answers': { share: number },
-  slow: { byMs: number },
-  send: { what: oneOf('requests', 'reads'), count },
-  silence: {},
-  hook: { name: string },
-  'change-members': { whom: optional(oneOf('leader', 'another')) },
-  'call-each': {},
-  roll: {},
-  'hang-disk': {},
-  flood: { count },
-  upgrade: { back: boolean },
-  damage: { by: oneOf('bit-flip', 'cut-short', 'wipe') },
-  'crash-at-site': { sites: optional(listOf(string)) },
-  fault: { kind: string, choice: count },
-});
+/** The player checks its fields. */
+const move = object({ do: string });
 
 const role = oneOf(
   'leader',

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Target } from '../../harness/core/model/target.ts';
-import type { Move, Role, Round } from '../../harness/core/search/round.ts';
+import type { Role, Round } from '../../harness/core/search/round.ts';
+import type { Move } from '../../workloads/search/moves.ts';
 import { sampled } from '../testing/sample.ts';
 import { brokerOf, lockOf, queueOf } from './replicated.fixture.ts';
 import { problemsOf, runsOf } from './simulated.ts';

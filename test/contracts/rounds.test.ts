@@ -10,20 +10,14 @@ import { seconds } from '../../harness/core/model/define.ts';
 import type { FailurePattern } from '../../harness/core/model/target.ts';
 import { measuresOf, untestedOf } from '../../harness/core/model/verdict.ts';
 import { searchCoverageOf } from '../../harness/core/search/coverage.ts';
-import {
-  type Ending,
-  type Move,
-  type Role,
-  type Round,
-  stepNote,
-  type Trigger,
-} from '../../harness/core/search/round.ts';
+import { type Ending, type Role, type Round, stepNote, type Trigger } from '../../harness/core/search/round.ts';
 import { type Test, testsOf } from '../../harness/core/test/test.ts';
 import { type FullRunResult, runOnce } from '../../harness/run/run.ts';
 import { type Overrides, runConfigOf } from '../../harness/run/run-config.ts';
 import { combine } from '../../targets/built-ins.ts';
 import { consensus as reference } from '../../targets/mechanisms/consensus/patterns.ts';
 import { faultsOf, isActive } from '../../workloads/contracts/parts/rows/timeline.ts';
+import type { Move } from '../../workloads/search/moves.ts';
 import { lacksOf } from '../testing/witnesses.ts';
 
 function run(overrides: Overrides, functions = {}, sink = (_line: string) => {}, hooks = {}) {

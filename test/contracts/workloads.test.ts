@@ -11,7 +11,7 @@ import { whyInconclusive } from '../../harness/core/model/finding.ts';
 import type { ClientFactory, Target, Workload } from '../../harness/core/model/target.ts';
 import type { Json } from '../../harness/core/model/types.ts';
 import { invalid, untestedOf, valid } from '../../harness/core/model/verdict.ts';
-import type { Move, Role, Round } from '../../harness/core/search/round.ts';
+import type { Role, Round } from '../../harness/core/search/round.ts';
 import { createSecrets } from '../../harness/core/secrets/secrets.ts';
 import { testsOf } from '../../harness/core/test/test.ts';
 import { itemAt } from '../../harness/core/util/asserted.ts';
@@ -21,6 +21,7 @@ import { prepare } from '../../harness/run/stages/prepare.ts';
 import type { HttpOperation } from '../../harness/service/http/client.ts';
 import { combine } from '../../targets/built-ins.ts';
 import { deliveries } from '../../workloads/deliveries.ts';
+import type { Move } from '../../workloads/search/moves.ts';
 import { runsOf } from './simulated.ts';
 
 const add = ({ key, input, post }: HttpOperation) => post('/txn', [['append', key, input]]);

@@ -7,7 +7,7 @@ import { httpClient } from '../../api/index.ts';
 import { defineService, type ServiceInput } from '../../api/wrappers.ts';
 import type { Overrides } from '../../harness/core/model/finding.ts';
 import type { FailurePattern, Target } from '../../harness/core/model/target.ts';
-import type { Move, Role, Round } from '../../harness/core/search/round.ts';
+import type { Role, Round } from '../../harness/core/search/round.ts';
 import { itemAt } from '../../harness/core/util/asserted.ts';
 import { createStore } from '../../harness/histories/store.ts';
 import type { FullRunResult } from '../../harness/run/run.ts';
@@ -15,6 +15,7 @@ import type { HttpOperation } from '../../harness/service/http/client.ts';
 import type { SuiteOptions } from '../../harness/suite/options.ts';
 import { runSuite } from '../../harness/suite/suite.ts';
 import { combine } from '../../targets/built-ins.ts';
+import type { Move } from '../../workloads/search/moves.ts';
 import { runsOf } from '../contracts/simulated.ts';
 
 export interface Flaw {

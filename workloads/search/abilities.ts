@@ -2,17 +2,21 @@
 
 import type { StepControls } from '../../harness/core/model/steps.ts';
 import type { Tried } from '../../harness/core/model/types.ts';
-import type { Move, Trigger } from '../../harness/core/search/round.ts';
+import type { Trigger } from '../../harness/core/search/round.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
 import { canInject } from './faults.ts';
 import type { Generation } from './generation.ts';
-import { hasCrashSites } from './moves/crash-sites.ts';
-import { nodesToUpgrade } from './moves/redeploy.ts';
-import { nodesToStop } from './moves/roll.ts';
+import { crashField } from './moves/definition.ts';
+import type { Need } from './moves/needs.ts';
+import { nodesToUpgrade } from './moves/parts/redeploy.ts';
+import { nodesToStop } from './moves/parts/stops.ts';
+import { type Move, type MoveName, moves } from './moves.ts';
 import { reportsLeaders } from './play/leaders.ts';
 import { isOfAll } from './witnesses/aims.ts';
-import { callsOf } from './witnesses/calls.ts';
 import { type Wanted, wantedBy } from './witnesses/witnesses.ts';
+
+export type Crash = Extract<Move, { do: 'restart' }>['by'];
+export type Damage = Extract<Move, { do: 'damage' }>['by'];
 
 export interface Abilities {
   readonly reactsWithinMs: number;
@@ -20,7 +24,9 @@ export interface Abilities {
   readonly rate: number;
   readonly hasBackgroundHooks: boolean;
   readonly triggers: readonly Trigger['on'][];
-  readonly moves: readonly Move['do'][];
+  readonly moves: readonly MoveName[];
+  /** Why the other moves are not possible. */
+  readonly unmetNeeds: ReadonlyMap<MoveName, readonly Need[]>;
   /** The contract's own faults. */
   readonly faults: readonly {
     readonly kind: string;
@@ -37,8 +43,8 @@ export interface Abilities {
   readonly isReplicated: boolean;
   readonly electsLeader: boolean;
   /** The nemeses that may crash a replica, and those that may damage its files. */
-  readonly crashes: readonly string[];
-  readonly damages: readonly string[];
+  readonly crashes: readonly Crash[];
+  readonly damages: readonly Damage[];
   /** The hooks that a step may call at a replica, except those for membership. */
   readonly hooks: readonly string[];
   /** The number of nodes that an upgrade has to reach. */
@@ -55,43 +61,19 @@ export interface Abilities {
 export function abilitiesOf(controls: StepControls, generation: Generation): Abilities {
   const { can, activities } = controls.cluster;
   const { replicas, faults } = generation;
-  const crashes = (replicas?.crashes() ?? []).filter((by) => by !== 'torn-write' && canInject(controls, by));
+  const crashes = crashField.options.filter((by) => replicas?.crashes().includes(by) && canInject(controls, by));
   const damages = replicas?.damages ?? [];
   const hooks = (replicas?.hooks ?? []).filter((name) => !['leave', 'addLearner', 'join'].includes(name));
   const upgradedNodes = nodesToUpgrade(controls, generation).length;
   const stoppedNodes = nodesToStop(controls, generation).length;
   const isReplicated = replicas !== undefined && can.has('cut');
   const { header } = controls.soFar();
-  const isPossible: Record<Move['do'], boolean> = {
-    leave: isReplicated,
-    return: true,
-    restart: crashes.length > 0,
-    'restart-without': crashes.length > 0,
-    cut: isReplicated && replicas.electsLeader,
-    hold: isReplicated && can.has('hold'),
-    stall: isReplicated && replicas.electsLeader && can.has('stall'),
-    'lose-answers': can.has('reset') && can.has('lost-answers'),
-    slow: isReplicated,
-    send: isReplicated,
-    silence: true,
-    hook: hooks.length > 0,
-    'call-each': callsOf(controls, generation).length > 0,
-    'change-members': replicas?.hooks?.includes('leave') === true,
-    roll: stoppedNodes > 0,
-    'hang-disk': isReplicated && replicas.electsLeader && can.has('disk-slow'),
-    flood: isReplicated && replicas.floodAt !== undefined,
-    upgrade: upgradedNodes > 0,
-    damage: damages.length > 0,
-    'crash-at-site': hasCrashSites(controls, generation.crashes),
-    fault: faults.length > 0,
-  };
   const hasLeaders = replicas?.electsLeader === true && reportsLeaders(controls.soFar());
-  return {
+  const known: Omit<Abilities, 'moves' | 'unmetNeeds'> = {
     reactsWithinMs: generation.reactsWithin / 1e6,
     rate: generation.rate,
     hasBackgroundHooks: generation.hooks.length > 0,
     triggers: ['time', 'acknowledgement', ...(hasLeaders ? (['leader'] as const) : []), ...(activities?.kinds ?? [])],
-    moves: (Object.keys(isPossible) as Move['do'][]).filter((move) => isPossible[move]),
     faults: groupsOf(faults, ({ kind }) => kind).flatMap((ofKind) =>
       ofKind.map((fault, choice) => {
         const { kind, restarts = false, endsRun = false, hitsPrimary = false } = fault;
@@ -112,4 +94,7 @@ export function abilitiesOf(controls: StepControls, generation: Generation): Abi
     wanted: wantedBy(controls, generation),
     tried: header.changed?.tried ?? {},
   };
+  const subject = { ...known, controls, generation };
+  const unmetNeeds = new Map(moves.map(({ name, needs }) => [name, needs.filter((need) => !need.isMet(subject))]));
+  return { ...known, moves: [...unmetNeeds].flatMap(([name, unmet]) => (unmet.length === 0 ? name : [])), unmetNeeds };
 }

@@ -4,17 +4,15 @@ import { takeoversOf } from '../../checkers/coordination/leadership.ts';
 import { isOk } from '../../harness/core/measure/outcomes.ts';
 import { loadOperations } from '../../harness/core/measure/phases.ts';
 import { hookFault } from '../../harness/core/model/steps.ts';
-import type { Fault } from '../../harness/core/model/types.ts';
 import type { SearchCoverage } from '../../harness/core/search/coverage.ts';
-import type { Move } from '../../harness/core/search/round.ts';
 import { stepHeadings } from '../../harness/core/search/step-counts.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
 import type { Abilities } from './abilities.ts';
-import { describeNoFiles } from './moves/crash-sites.ts';
+import { describeNoFiles } from './moves/parts/crash-sites.ts';
+import { moves } from './moves.ts';
 import { reportsLeaders } from './play/leaders.ts';
 import type { PlayState } from './play/state.ts';
 import { hookOutcomesIn } from './witnesses/calls.ts';
-import { countHeldSyncs } from './witnesses/written-steps.ts';
 
 type Heading =
   | 'rounds'
@@ -38,18 +36,6 @@ export class Tally {
   }
 }
 
-/** A search that could make one of these moves, but has not, is partial. */
-const mainMoves: readonly (readonly [Move['do'], string])[] = [
-  ['fault', 'single faults'],
-  ['leave', 'overlapping outages'],
-  ['hold', 'delayed messages'],
-  ['lose-answers', 'lost answers'],
-  ['damage', 'damaged replicas'],
-  ['crash-at-site', 'crashes at file operations'],
-  ['roll', 'rolling restarts'],
-  ['hang-disk', 'hanging disks'],
-];
-
 export function coverageOf(search: PlayState, abilities: Abilities): SearchCoverage {
   const { tally, sites, generation } = search;
   const history = search.soFar();
@@ -61,6 +47,7 @@ export function coverageOf(search: PlayState, abilities: Abilities): SearchCover
   // A steps file need not cover anything but its own steps.
   const isWritten = tally.counts[stepHeadings.begun] !== undefined;
   const untriedMoves = abilities.moves.filter((move) => tally.of('moves', move) === 0);
+  const effects = moves.flatMap(({ name, effect }) => (tally.of('moves', name) > 0 ? (effect ?? []) : []));
   return {
     counts: {
       operations: { succeeded: successes, 'did not': operations.length - successes },
@@ -78,8 +65,7 @@ export function coverageOf(search: PlayState, abilities: Abilities): SearchCover
         seen === 0 ? {} : { tried, seen, ...(sites.lateStarts > 0 && { 'starts traced late': sites.lateStarts }) },
       seen: {
         ...(reportsLeaders(history) && { 'leader changes': takeoversOf(history).length }),
-        ...(tally.of('moves', 'hang-disk') > 0 && { 'held syncs': countHeldSyncs(faults) }),
-        ...(tally.of('moves', 'lose-answers') > 0 && { 'lost answers': countLostAnswers(faults) }),
+        ...Object.fromEntries(effects.map((effect) => [effect.name, effect.countIn(faults)])),
       },
     },
     goals: Object.fromEntries(isWritten ? [] : [...goalsOfMoves(search, abilities), ...goalsOfReads(search)]),
@@ -96,18 +82,15 @@ export function coverageOf(search: PlayState, abilities: Abilities): SearchCover
 type Goal = readonly [missed: string, isReached: boolean];
 
 function goalsOfMoves({ tally, sites, cluster, generation }: PlayState, abilities: Abilities): Goal[] {
-  const obstacles: Partial<Record<Move['do'], string | undefined>> = {
-    ...(generation.replicas && { leave: cluster.cannot.get('cut'), hold: cluster.cannot.get('hold') }),
-    ...(abilities.moves.includes('crash-at-site') && { 'crash-at-site': cluster.cannot.get('crash-point') }),
-  };
-  const goals = mainMoves
-    .filter(([move]) => abilities.moves.includes(move) || obstacles[move] !== undefined)
-    .map(
-      ([move, name]): Goal => [
-        `no round of ${name} (${obstacles[move] ?? 'search for longer'})`,
-        tally.of('moves', move) > 0,
-      ],
-    );
+  const goals = moves.flatMap(({ name, needs, goal }): Goal[] => {
+    if (goal === undefined) return [];
+    const isPossible = abilities.moves.includes(name);
+    const needsReplicas = needs.some(({ isOfReplicas }) => isOfReplicas);
+    const isAllowed = isPossible || (needsReplicas && generation.replicas !== undefined);
+    const obstacle = isAllowed ? goal.capability && cluster.cannot.get(goal.capability) : undefined;
+    if (!isPossible && obstacle === undefined) return [];
+    return [[`no round of ${goal.rounds} (${obstacle ?? 'search for longer'})`, tally.of('moves', name) > 0]];
+  });
   const { tried, seen } = sites.ledger.coverage();
   if (seen > 0) goals.push(['no crash site came while it was waited for (search for longer)', tried > 0]);
   return goals;
@@ -115,11 +98,6 @@ function goalsOfMoves({ tally, sites, cluster, generation }: PlayState, abilitie
 
 const goalsOfReads = ({ generation, readUntil }: PlayState): Goal[] =>
   (generation.replicas?.readers ?? []).map((node): Goal => [`no read reached ${node}`, readUntil.has(node)]);
-
-const countLostAnswers = (faults: readonly Fault[]): number =>
-  faults
-    .filter(({ options }) => options.answers !== undefined)
-    .reduce((sum, { healed }) => sum + (healed[0]?.affected ?? 0), 0);
 
 const countEach = (items: readonly string[]): Record<string, number> =>
   Object.fromEntries(groupsOf(items, (item) => item).map((same) => [same[0], same.length]));

@@ -62,13 +62,3 @@ export const aimedAt = (nemesis: string, node: NodeId): JsonObject =>
 
 /** @param crash one of `survivedCrashes`, each of which needs the capability of its name */
 export const canInject = ({ cluster }: StepControls, crash: string): boolean => cluster.can.has(crash as Capability);
-
-/** What any search may inject, to lose answers and to stop nodes, and to make a new member if the service has `changes`. */
-export const nemesesOfSearch = (changes: readonly string[] = []): string[] => [
-  'reset',
-  'stop',
-  ...(changes.length > 0 ? ['kill'] : []),
-];
-
-/** What a scenario injects if its `Generation` has `replicas`, besides their crashes. */
-export const nemesesOfReplicas = ['partition', 'pause', 'slow', 'drip', 'stall', 'disk-slow'];

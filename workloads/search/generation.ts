@@ -3,6 +3,7 @@
 import { seconds } from '../../harness/core/model/define.ts';
 import type { Nanos, NodeId, Operation } from '../../harness/core/model/types.ts';
 import type { Random } from '../../harness/core/util/random.ts';
+import type { Damage } from './abilities.ts';
 import type { RandomHook } from './background.ts';
 import type { FaultChoice } from './faults.ts';
 import type { Aim } from './witnesses/aims.ts';
@@ -87,7 +88,7 @@ export interface Replicas {
   /** The nemeses that may crash them now. They may always be cut off or paused. */
   crashes(): readonly string[];
   /** The nemeses that may damage or erase the files of one of them. Default: none. */
-  readonly damages?: readonly string[];
+  readonly damages?: readonly Damage[];
   /** Clauses on the faults that were left out, because no promise covers them. */
   readonly unpromised?: readonly string[];
   /** A partition among the single `faults` lasts at least this long under load, so that both sides notice it. Default: 0. */

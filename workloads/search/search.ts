@@ -3,7 +3,13 @@
  * after each round, so that the run stops at its first violation that is not a known failure.
  */
 
-import { type EpisodeStart, episodeNote, episodesOf, nextEpisodeNote } from '../../harness/core/measure/episodes.ts';
+import {
+  type EpisodeStart,
+  episodeNote,
+  episodesOf,
+  nextEpisodeNote,
+  storedRoundsOf,
+} from '../../harness/core/measure/episodes.ts';
 import { counted } from '../../harness/core/measure/format.ts';
 import { isOk } from '../../harness/core/measure/outcomes.ts';
 import { loadOperations } from '../../harness/core/measure/phases.ts';
@@ -23,7 +29,8 @@ import { createEarlyCheck } from './early-check.ts';
 import type { Generation } from './generation.ts';
 import { burst } from './load.ts';
 import { type SearchControls, withMaintenance } from './maintenance.ts';
-import { createSiteSearch } from './moves/crash-sites.ts';
+import { createSiteSearch } from './moves/parts/crash-sites.ts';
+import { definitionOf } from './moves.ts';
 import { followLeaders } from './play/leaders.ts';
 import { startLoad } from './play/load.ts';
 import { LogLines } from './play/log-lines.ts';
@@ -142,8 +149,7 @@ async function outlastHooks({ soFar, now, sleep }: PlayState): Promise<void> {
 
 /** Whether a fault may begin before the service has recovered from the last. */
 const mayOverlap = ({ steps, ending }: Round): boolean =>
-  ending !== 'read' ||
-  steps.some(({ role, move }) => role !== 'backend' && !['fault', 'return', 'silence', 'call-each'].includes(move.do));
+  ending !== 'read' || steps.some(({ role, move }) => role !== 'backend' && definitionOf(move).causes === undefined);
 
 /**
  * Returns the run's summary, notes what is untested, and gives up if the run has shown too little. A trial only returns
@@ -166,9 +172,9 @@ function conclude(search: PlayState, coverage: SearchCoverage, isViolated: boole
   const successes = loadOperations(history).filter(isOk).length;
   if (successes < minSuccesses) giveUp(`only ${counted(successes, 'operation')} succeeded: raise --duration`);
   const faults = history.faults.filter(({ nemesis }) => nemesis !== hookFault);
-  // A repeated round that only calls each operation has no fault to skip.
-  const hasOnlyCalls = repeated !== undefined && coverage.counts.moves?.['call-each'] === episodesOf(history).length;
-  if (generation.faults.length > 0 && !hasOnlyCalls && faults.every(({ skipped }) => skipped !== undefined)) {
+  const steps = storedRoundsOf(history)?.flatMap((round) => round.steps) ?? [];
+  const hasDrawnFault = steps.some(({ move }) => definitionOf(move).causes !== 'nothing');
+  if (generation.faults.length > 0 && hasDrawnFault && faults.every(({ skipped }) => skipped !== undefined)) {
     giveUp(`every fault was skipped (${faults[0]?.skipped ?? 'no target'})`);
   }
   return summary;

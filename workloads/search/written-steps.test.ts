@@ -1,13 +1,16 @@
 import { expect, it } from 'vitest';
-import type { Move, Round } from '#harness/core/search/round';
+import type { Round } from '#harness/core/search/round';
 import type { Abilities } from './abilities.ts';
 import { fewAbilities } from './draw/abilities.fixture.ts';
+import type { Move } from './moves.ts';
+import { moves } from './moves.ts';
 import { refuseWrittenSteps } from './written-steps.ts';
 
 const singleNode: Abilities = {
   ...fewAbilities,
   isReplicated: false,
   moves: ['return', 'call-each', 'fault'],
+  unmetNeeds: new Map(moves.map(({ name, needs }) => [name, needs])),
   faults: [{ kind: 'power', choice: 0, restarts: true }],
 };
 
@@ -23,4 +26,9 @@ it.each<[Move, string, string]>([
   expect(() => refuseWrittenSteps(roundsOf(move), singleNode)).toThrow(
     expect.objectContaining({ message: expect.stringContaining(need), hint: expect.stringContaining(hint) }),
   );
+});
+
+it.each([{ do: 'explode' }, { do: 'restart', by: 'boredom' }])('refuses the stored move %j', (move) => {
+  const rounds = [{ steps: [{ role: 'all', move }] } as unknown as Round];
+  expect(() => refuseWrittenSteps(rounds, singleNode)).toThrow('there is no move');
 });

@@ -1,91 +1,43 @@
-/** Refuses a step of a steps file that the service cannot take. */
-import type { Move, Round, RoundStep } from '../../harness/core/search/round.ts';
+/** Refuses a step that would not be played as it says: one of a steps file, or of a history that was edited. */
+import { z } from 'zod';
+import type { Round, RoundStep, StoredMove } from '../../harness/core/search/round.ts';
 import { Refusal } from '../../harness/core/util/errors.ts';
 import type { Abilities } from './abilities.ts';
+import type { Reason } from './moves/definition.ts';
+import { definitionOf, moves } from './moves.ts';
 
-/** What a move needs that not every service or world has. */
-const needs: Readonly<Partial<Record<Move['do'], string>>> = {
-  leave: 'replicas',
-  slow: 'replicas',
-  send: 'replicas',
-  hold: 'replicas, and a world that can hold messages',
-  flood: 'replicas, of a contract other than `lock`, `events` and `partitioning`',
-  restart: 'replicas and `survives`',
-  'restart-without': 'replicas and `survives`',
-  cut: 'replicas that elect a leader',
-  stall: 'replicas that elect a leader',
-  'hang-disk': 'replicas that elect a leader, and a `dataFolder`',
-  hook: 'replicas, and a hook that a step may call at one of them',
-  'call-each': 'optional operations or hooks',
-  'change-members': 'replicas, and the hooks `leave` and `join`',
-  roll: 'nodes that survive a kill',
-  upgrade: '`upgrade`, and nodes that survive a kill',
-  damage: 'replicas, and `toleratesDamagedMinority` or `toleratesWipedMinority`',
-  'crash-at-site': '`survives` and a `dataFolder`',
-};
-
-/** @throws Refusal for the first written step that would not be played as it says */
+/** @throws Refusal for the first such step. A stored step that only the promises rule out is skipped when it is played. */
 export function refuseWrittenSteps(rounds: readonly Round[], abilities: Abilities): void {
   for (const step of rounds.flatMap(({ steps }) => steps)) {
-    const [problem, hint] = (step.source && whyImpossible(step, abilities)) ?? [];
-    if (problem !== undefined && hint !== undefined)
-      throw new Refusal(`${step.source?.file}:${step.source?.line}: ${problem}.`, hint);
+    const { source, move } = step;
+    const reason = source === undefined ? whyMalformed(move) : whyImpossible(step, abilities);
+    if (reason === undefined) continue;
+    const [problem, hint] = reason;
+    const place = source === undefined ? 'A stored step' : `${source.file}:${source.line}`;
+    throw new Refusal(`${place}: ${problem}.`, hint);
   }
 }
 
-type Reason = readonly [problem: string, hint: string];
+function whyMalformed(move: StoredMove): Reason | undefined {
+  const definition = moves.find(({ name }) => name === move.do);
+  if (definition !== undefined && z.object(definition.fields).safeParse(move).success) return undefined;
+  return [`there is no move ${JSON.stringify(move)}`, 'Undo the change to the history, or write a steps file.'];
+}
 
 function whyImpossible({ role, move }: RoundStep, abilities: Abilities): Reason | undefined {
-  const { moves, hasBackends } = abilities;
-  if (role === 'backend' && !hasBackends) return ['the service has no backend', 'Choose another role.'];
-  if (role === 'backend' && move.do === 'leave') return undefined;
-  return moves.includes(move.do) ? whyNotAllowed(move, abilities) : whyNoSuchMove(move, abilities);
+  const { name, takesBackend, whyNot } = definitionOf(move);
+  if (role === 'backend' && !abilities.hasBackends) return ['the service has no backend', 'Choose another role.'];
+  if (role === 'backend' && takesBackend) return undefined;
+  return abilities.moves.includes(name) ? whyNot?.(move, abilities) : whyNoSuchMove(move, abilities);
 }
 
-function whyNoSuchMove(move: Move, abilities: Abilities): Reason {
-  const need = needs[move.do];
-  const problem = `this service and world do not allow the move \`${move.do}\`${need ? `, which needs ${need}` : ''}`;
-  const hint = substituteFor(move, abilities) ?? `Use one of ${abilities.moves.join(', ')}.`;
-  const lacksReplicas = !abilities.isReplicated && need?.startsWith('replicas');
-  return [problem, lacksReplicas ? `Replicas are two or more nodes that go on without each other. ${hint}` : hint];
+function whyNoSuchMove(move: StoredMove, abilities: Abilities): Reason {
+  const { name, withoutReplicas } = definitionOf(move);
+  const unmet = abilities.unmetNeeds.get(name) ?? [];
+  const needs = unmet.map(({ text }) => text).join(', and ');
+  const problem = `this service and world do not allow the move \`${name}\`, which needs ${needs}`;
+  const others = `Use one of ${abilities.moves.join(', ')}.`;
+  if (abilities.isReplicated || !unmet.some(({ isOfReplicas }) => isOfReplicas)) return [problem, others];
+  const hint = withoutReplicas?.(move, abilities) ?? others;
+  return [problem, `Replicas are two or more nodes that go on without each other. ${hint}`];
 }
-
-/** The move that does much the same without replicas. */
-function substituteFor(move: Move, { moves, faults, isReplicated }: Abilities): string | undefined {
-  if (isReplicated) return undefined;
-  if (move.do === 'hook' && moves.includes('call-each')) return 'Use `move: call-each`, which calls each hook in turn.';
-  if (move.do === 'restart' && faults.some(({ kind }) => kind === move.by))
-    return `Use \`move: fault, kind: ${move.by}\`.`;
-  return undefined;
-}
-
-function whyNotAllowed(move: Move, abilities: Abilities): Reason | undefined {
-  const { crashes, hooks, damages, faults, toleratesRollback } = abilities;
-  const stops = crashes.includes('kill') ? ['stop'] : [];
-  switch (move.do) {
-    case 'leave':
-      return unlessAmong(move.by, ['partition', 'pause', ...stops, ...crashes], 'promise to survive');
-    case 'restart':
-    case 'restart-without':
-      return unlessAmong(move.by, crashes, 'promise to survive');
-    case 'damage':
-      return unlessAmong(move.by, damages, 'promise to survive');
-    case 'hook':
-      return unlessAmong(move.name, hooks, 'let a step call the hook');
-    case 'fault': {
-      const choices = faults.filter(({ kind }) => kind === move.kind).length;
-      if (choices === 0) return unlessAmong(move.kind, [...new Set(faults.map(({ kind }) => kind))], 'have a fault');
-      const hint = `Give a \`choice\` from 0 to ${choices - 1}.`;
-      return move.choice < choices ? undefined : [`the fault \`${move.kind}\` has no choice ${move.choice}`, hint];
-    }
-    case 'upgrade':
-      return move.back && !toleratesRollback ? ['`back` needs `toleratesRollback`', 'Promise that.'] : undefined;
-    default:
-      return undefined;
-  }
-}
-
-const unlessAmong = (name: string, allowed: readonly string[], verb: string): Reason | undefined =>
-  allowed.includes(name)
-    ? undefined
-    : [`the service does not ${verb} \`${name}\``, `Use one of ${allowed.join(', ')}.`];

@@ -1,7 +1,7 @@
 /** Steps pace a scenario by what the system does, where a fault plan paces it by the clock. */
 
 import type { Cluster, Inspection } from '../faults/cluster.ts';
-import type { Round } from '../search/round.ts';
+import type { Round, SmallerMoves } from '../search/round.ts';
 import type { Random } from '../util/random.ts';
 import type { Workload } from './target.ts';
 import type {
@@ -27,6 +27,8 @@ export interface Steps {
   readonly isOpenEnded?: true;
   /** `run` plays numbered episodes, and `replay --episode` repeats one of them. */
   readonly hasEpisodes?: true;
+  /** For shrinking the rounds of those episodes. */
+  readonly smallerMoves?: SmallerMoves;
   /** The workload sends nothing by itself. `run` asks `StepControls.workload` for each operation. */
   readonly pacesWorkload?: true;
   /** `run` may wait for production times, such as a day. See `StepControls.skipsIdleTime`. */

@@ -1,5 +1,6 @@
 /** A round of the search as plain data, which a history stores. `workloads/search` draws and plays it. */
 import type { SiteCall } from '../faults/crash-sites.ts';
+import type { JsonObject } from '../model/types.ts';
 
 /** A short list of steps under one load. After the last step, all faults are healed and the data is read. */
 export type Round = {
@@ -32,7 +33,7 @@ export type RoundStep = {
   /** The time between the trigger and the move. */
   readonly delayMs: number;
   readonly role: Role;
-  readonly move: Move;
+  readonly move: StoredMove;
   /** Its place in a steps file. Absent if it was drawn. */
   readonly source?: { readonly file: string; readonly line: number };
 };
@@ -67,50 +68,20 @@ export type Role =
   /** A broker or database that the nodes depend on. */
   | 'backend';
 
-/** `by` is always the name of a nemesis. */
-export type Move =
-  /** With `othersReturn`, link faults end, and the nodes away longest return if more than a minority would be away. */
-  | { readonly do: 'leave'; readonly by: string; readonly othersReturn: boolean }
-  | { readonly do: 'return' }
-  | { readonly do: 'restart'; readonly by: string }
-  /** All nodes crash, and all but this one start again. */
-  | { readonly do: 'restart-without'; readonly by: string }
-  /** `deaf` drops what the node receives, `mute` what it sends, and `link` what it exchanges with one other node. */
-  | { readonly do: 'cut'; readonly what: 'deaf' | 'mute' | 'link' }
-  /** What the node receives is queued. When it returns, it gets that in slices, between reads. */
-  | { readonly do: 'hold' }
-  /** Its open connections stall, and new ones work. When it returns, the old messages arrive. */
-  | { readonly do: 'stall' }
-  /** Until all return, this share of the answers to clients is lost, and their connections break. */
-  | { readonly do: 'lose-answers'; readonly share: number }
-  /** All links are slow for the rest of the round. */
-  | { readonly do: 'slow'; readonly byMs: number }
-  /** Sends operations without waiting for their answers: any of the load, or reads of the newest write. */
-  | { readonly do: 'send'; readonly what: 'requests' | 'reads'; readonly count: number }
-  /** The background load ends. */
-  | { readonly do: 'silence' }
-  | { readonly do: 'hook'; readonly name: string }
-  /** The load ends, and each optional operation and each hook is called until it succeeds. */
-  | { readonly do: 'call-each' }
-  /**
-   * The node is asked to remove a follower from the group, or to take the removed one a stage further on its way back. With
-   * `leader` it removes that. With `another` it removes a second node, even while the first change is under way.
-   */
-  | { readonly do: 'change-members'; readonly whom?: 'leader' | 'another' }
-  /** A node that has not had its turn in this round is stopped gracefully, and starts again. */
-  | { readonly do: 'roll' }
-  /** The node's syncs do not end until it returns. */
-  | { readonly do: 'hang-disk' }
-  /** The nodes that are present get this many writes, as fast as they take them. The next step waits for that. */
-  | { readonly do: 'flood'; readonly count: number }
-  /** The node is stopped, and starts from the next release. With `back`, it returns to the old one. */
-  | { readonly do: 'upgrade'; readonly back: boolean }
-  /** The node is stopped, its files are damaged or erased, and it gets time to catch up. */
-  | { readonly do: 'damage'; readonly by: string }
-  /** A node is held before the least-tried of its file operations, or of these `sites`, crashed, and started again. */
-  | { readonly do: 'crash-at-site'; readonly sites?: readonly string[] }
-  /** One of the contract's own faults of this kind, which chooses its nodes. `choice` counts from 0. */
-  | { readonly do: 'fault'; readonly kind: string; readonly choice: number };
+/** The name of a move, and the fields that its file in `workloads/search/moves` declares. */
+export type StoredMove = { readonly do: string } & JsonObject;
+
+/** What shrinking may try in place of a move: one with fewer operations, and one that is easier to read. */
+export interface SmallerMoves {
+  cheaper(move: StoredMove): CheaperMove | undefined;
+  plainer(move: StoredMove): StoredMove | undefined;
+}
+
+export interface CheaperMove {
+  readonly move: StoredMove;
+  /** How much simpler it makes a failure. Dropping one step counts as 1. */
+  readonly gain: number;
+}
 
 /** The note that says what a step has done. Data: a sentence. */
 export const stepNote = 'step';

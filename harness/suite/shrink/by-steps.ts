@@ -68,6 +68,7 @@ export async function shrinkBySteps(
   const { smallest, runs, finished } = await shrinkRounds(original, {
     width: pool.width,
     isThorough,
+    smallerMoves: options.test.scenario.steps?.smallerMoves,
     play,
     hasTime: () => leftMs() > 0 && canContinue(session),
     progress({ rounds, operations }) {

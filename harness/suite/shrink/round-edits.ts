@@ -1,6 +1,6 @@
 /** The ways to make a list of rounds smaller or plainer. */
 
-import type { Move, Round, RoundStep } from '../../core/search/round.ts';
+import type { Round, RoundStep, SmallerMoves } from '../../core/search/round.ts';
 import { defined } from '../../core/util/defined.ts';
 
 export interface Edit {
@@ -47,7 +47,7 @@ export function fewerSteps(rounds: readonly Round[]): Edit[] {
   );
 }
 
-export const fewerOperations = (rounds: readonly Round[]): Edit[] =>
+export const fewerOperations = (rounds: readonly Round[], moves?: SmallerMoves): Edit[] =>
   rounds.flatMap((round) => {
     const { stream, rate, ending, steps } = round;
     const changes: Change[] = [];
@@ -55,33 +55,25 @@ export const fewerOperations = (rounds: readonly Round[]): Edit[] =>
     if (rate > 1) changes.push({ rate: Math.ceil(rate / 3) });
     if (ending !== 'read') changes.push({ ending: 'read' });
     const ofSteps = steps.flatMap((step) => {
-      const { move } = step;
-      const place = `${stream}.${step.stream}`;
-      // Held messages come with dozens of reads, and often only keep the node away.
-      if (move.do === 'hold')
-        return editOf(place, step, { move: { do: 'leave', by: 'partition', othersReturn: false } }, 1.5);
-      if (move.do !== 'send' || move.count <= 1) return [];
-      return editOf(place, step, { move: { ...move, count: Math.ceil(move.count / 3) } }, 0.5);
+      const cheaper = moves?.cheaper(step.move);
+      return cheaper === undefined
+        ? []
+        : editOf(`${stream}.${step.stream}`, step, { move: cheaper.move }, cheaper.gain);
     });
     return [...changes.map((change) => editOf(`${stream}`, round, change, 1.5)), ...ofSteps];
   });
 
-export const plainerSteps = (rounds: readonly Round[]): Edit[] =>
+export const plainerSteps = (rounds: readonly Round[], moves?: SmallerMoves): Edit[] =>
   rounds.flatMap((round) => [
     ...(round.hooksEveryMs === undefined ? [] : [editOf(`${round.stream}`, round, { hooksEveryMs: undefined }, 1)]),
     ...round.steps.flatMap((step) => {
-      const changes: Change[] = plainerMoves(step.move).map((move) => ({ move }));
+      const move = moves?.plainer(step.move);
+      const changes: Change[] = move === undefined ? [] : [{ move }];
       if (step.trigger.on !== 'time') changes.push({ trigger: { on: 'time' } });
       if (step.delayMs > 0) changes.push({ delayMs: 0 });
       return changes.map((change) => editOf(`${round.stream}.${step.stream}`, step, change, 0.25));
     }),
   ]);
-
-/** Lists simpler forms of a move. Each keeps the nemesis, because the promises may allow no other. */
-function plainerMoves(move: Move): Move[] {
-  if (move.do === 'leave' && move.othersReturn) return [{ ...move, othersReturn: false }];
-  return move.do === 'restart-without' ? [{ do: 'restart', by: move.by }] : [];
-}
 
 const editOf = (place: string, of: Edit['of'], change: Change, gain: number): Edit => ({
   name: `${place} ${JSON.stringify(Object.entries(change))}`,

@@ -3,7 +3,7 @@
  * little. Each edit therefore has a risk: the probability that it removes something that the failure needs. The risk grows with each
  * passing candidate that has the edit. The next candidate makes the edits with the highest expected gain.
  */
-import type { Round } from '../../core/search/round.ts';
+import type { Round, SmallerMoves } from '../../core/search/round.ts';
 import { seedOf } from '../../run/run-config.ts';
 import { cutEnd } from './cut-end.ts';
 import {
@@ -27,6 +27,7 @@ export interface RoundShrinking<Found extends Failing> {
   readonly width: number;
   /** Tries each edit on more seeds. */
   readonly isThorough: boolean;
+  readonly smallerMoves?: SmallerMoves | undefined;
   /** Resolves to undefined unless the same failure recurs. */
   play(rounds: readonly Round[], seed: number): Promise<Found | undefined>;
   hasTime(): boolean;
@@ -54,7 +55,7 @@ export async function shrinkRounds<Found extends Failing>(
   original: Failing,
   options: RoundShrinking<Found>,
 ): Promise<ShrunkRounds<Found>> {
-  const { width, isThorough, play, hasTime, progress } = options;
+  const { width, isThorough, smallerMoves, play, hasTime, progress } = options;
   const { whileLong, onceShort } = minExpectedGain[isThorough ? 'thorough' : 'quick'];
   const risks = new Map<string, number>();
   const tried = new Set<string>();
@@ -73,9 +74,9 @@ export async function shrinkRounds<Found extends Failing>(
     const otherSeed = rounds.slice(-1).map((of): Edit => ({ name: 'seed', gain: 0.5, risk: 0.5, of, change: {} }));
     return mostPromising([
       ...worthwhile([...fewerRounds(rounds), ...fewerSteps(rounds)], hasManySteps ? whileLong : onceShort),
-      ...worthwhile(fewerOperations(rounds), operations > short.operations ? whileLong : onceShort),
+      ...worthwhile(fewerOperations(rounds, smallerMoves), operations > short.operations ? whileLong : onceShort),
       ...worthwhile(operations > short.operations || smallest === undefined ? otherSeed : [], whileLong),
-      ...worthwhile(hasManySteps ? [] : plainerSteps(rounds), minExpectedGain.thorough.onceShort),
+      ...worthwhile(hasManySteps ? [] : plainerSteps(rounds, smallerMoves), minExpectedGain.thorough.onceShort),
     ]);
   }
   async function attempt(base: Failing, edits: readonly Edit[]): Promise<void> {

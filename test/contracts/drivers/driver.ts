@@ -2,11 +2,12 @@
 import { connect, type Socket } from 'node:net';
 import { type Contract, type ContractCall, defineService, type LogOptions, log } from '#api/index';
 import type { FailurePattern, Target } from '#harness/core/model/target';
-import type { Move, Round } from '#harness/core/search/round';
+import type { Round } from '#harness/core/search/round';
 import { type Test, testsOf } from '#harness/core/test/test';
 import { type FullRunResult, type RunConfig, runOnce } from '#harness/run/run';
 import { runConfigOf } from '#harness/run/run-config';
 import { combine } from '#targets/built-ins';
+import type { Move } from '#workloads/search/moves';
 
 /** Connects again if its connection has broken. */
 export class Driver {

@@ -3,9 +3,10 @@
 import { milliseconds, seconds } from '#harness/core/model/define';
 import { compareReplicas, readsToAudit } from '../../search/audit.ts';
 import { turnsOn } from '../../search/draws.ts';
-import { type FaultChoice, isolating, nemesesOfReplicas, onEach, survivedCrashes } from '../../search/faults.ts';
+import { type FaultChoice, isolating, onEach, survivedCrashes } from '../../search/faults.ts';
 import type { Generation, Replicas } from '../../search/generation.ts';
 import { clientsFor, newestKey, nodeOfClient } from '../../search/load.ts';
+import { nemesesOfReplicas } from '../../search/moves.ts';
 import { runSearch } from '../../search/search.ts';
 import { createKeyPicker } from '../parts/rows/key-names.ts';
 import { inBatches, keysWrittenSince } from '../parts/rows/rows.ts';

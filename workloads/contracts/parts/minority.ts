@@ -1,6 +1,7 @@
 /** The promises about a replica whose files are damaged or erased, and what they allow that replica. */
 
 import type { History, NodeId } from '#harness/core/model/types';
+import type { Damage } from '../../search/abilities.ts';
 import type { Need } from './definition.ts';
 import { type Injected, injected } from './history.ts';
 import { flag, type Stated } from './promises.ts';
@@ -18,7 +19,7 @@ export interface WithReplicas extends Stated<typeof minorityPromises> {}
 const coveredFaults = [
   { promise: 'toleratesDamagedMinority', nemeses: ['bit-flip', 'cut-short'], what: "damage to a replica's files" },
   { promise: 'toleratesWipedMinority', nemeses: ['wipe'], what: "loss of a replica's disk" },
-];
+] as const;
 
 const isMade = (promises: object, name: string): boolean => Reflect.get(promises, name) === true;
 
@@ -27,7 +28,7 @@ export const minorityNeeds = <Promises>(...needs: Need<Promises>[]): Record<stri
   Object.fromEntries(coveredFaults.map(({ promise }) => [promise, needs]));
 
 /** Lists the nemeses that may damage or erase the files of a replica. */
-export const promisedDamages = (promises: object): string[] =>
+export const promisedDamages = (promises: object): Damage[] =>
   coveredFaults.filter(({ promise }) => isMade(promises, promise)).flatMap(({ nemeses }) => nemeses);
 
 /** Lists all nemeses that the search uses for these promises. It may stop a node before it damages its files. */

@@ -2,7 +2,7 @@
 
 import { seconds } from '#harness/core/model/define';
 import { defined } from '#harness/core/util/defined';
-import { nemesesOfSearch } from '../../search/faults.ts';
+import { nemesesOfSearch } from '../../search/moves.ts';
 import type { PatternDefinition, Plan, ScenarioDefinition } from './definition.ts';
 
 export type CheckablePattern<Promises> = Exclude<PatternDefinition<Promises>, { readonly notCheckable: string }>;

@@ -7,6 +7,7 @@ export const fewAbilities: Abilities = {
   hasBackgroundHooks: false,
   triggers: ['time', 'acknowledgement'],
   moves: ['leave', 'return', 'slow', 'send', 'silence'],
+  unmetNeeds: new Map(),
   faults: [],
   hasLastingFaults: false,
   needsSingleFaults: false,

@@ -1,7 +1,8 @@
 /** The kinds of round that are about faults. */
 
-import type { Move, Role } from '#harness/core/search/round';
+import type { Role } from '#harness/core/search/round';
 import type { Abilities } from '../abilities.ts';
+import type { Move } from '../moves.ts';
 import { allReturn, type RoundKind, repeat, silence, slowLinks, sometimes } from './kind.ts';
 import { after, type Draft, onceServed, requests, type Swarm } from './swarm.ts';
 

@@ -3,11 +3,11 @@
  * messages, so mixed faults rarely hit one. The group is then made to rely on what the interruption has left behind.
  */
 
-import type { Move } from '#harness/core/search/round';
+import type { Move } from '../moves.ts';
 import { allReturn, type RoundKind, repeat, slowLinks, sometimes } from './kind.ts';
-import { after, anyHook, type Draft, onceServed, requests, type Swarm } from './swarm.ts';
+import { after, anyHook, type Draft, type Outage, onceServed, requests, type Swarm } from './swarm.ts';
 
-const leave = (by: string): Move => ({ do: 'leave', by, othersReturn: true });
+const leave = (by: Outage): Move => ({ do: 'leave', by, othersReturn: true });
 
 /** A crash shows what a node has not stored, and a partition what it has not sent. */
 function interruption({ abilities: { crashes }, random }: Swarm): Move {
@@ -56,7 +56,7 @@ function hook(swarm: Swarm): Draft[] {
 function catchUp(swarm: Swarm): Draft[] {
   const { abilities, random, between } = swarm;
   return [
-    onceServed(0, 'follower', leave(random.pick(['partition', ...abilities.crashes]))),
+    onceServed(0, 'follower', leave(random.pick<Outage>(['partition', ...abilities.crashes]))),
     after(0, 'leader', requests(random)),
     ...repeat(abilities.hooks.length > 0 ? random.int(1, 2) : 0, () => [onceServed(0, 'leader', anyHook(swarm))]),
     onceServed(between(0, 0.5), 'all', { do: 'return' }),

@@ -1,6 +1,7 @@
 /** The kinds of round that are about what operators do. */
 
-import type { Move, Role } from '#harness/core/search/round';
+import type { Role } from '#harness/core/search/round';
+import type { Move } from '../moves.ts';
 import { type RoundKind, repeat, silence, slowLinks, sometimes } from './kind.ts';
 import { after, anyHook, type Draft, onceServed, requests, type Swarm } from './swarm.ts';
 

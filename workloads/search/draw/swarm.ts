@@ -5,13 +5,21 @@
  */
 
 import type { SiteCall } from '#harness/core/faults/crash-sites';
-import type { Move, Role, RoundStep, Trigger } from '#harness/core/search/round';
+import type { Role, RoundStep, Trigger } from '#harness/core/search/round';
+import { assert } from '#harness/core/util/errors';
 import type { Random } from '#harness/core/util/random';
 import type { Abilities } from '../abilities.ts';
-import { fewOf, pickOrLeastTried, someOf, timeUpTo, type Weights } from '../draws.ts';
+import { fewOf, someOf, timeUpTo, type Weights } from '../draws.ts';
+import { drawHook } from '../moves/hook.ts';
+import { drawCount } from '../moves/send.ts';
+import type { Move } from '../moves.ts';
+import { type MoveName, moves } from '../moves.ts';
 
 /** A step that has not been given its random stream yet. */
-export type Draft = Omit<RoundStep, 'stream'>;
+export type Draft = Omit<RoundStep, 'stream' | 'move'> & { readonly move: Move };
+
+/** A nemesis that takes a node away. */
+export type Outage = Extract<Move, { do: 'leave' }>['by'];
 
 /** The swarm configuration of one round: functions that draw from its subset of features. */
 export interface Swarm {
@@ -22,7 +30,7 @@ export interface Swarm {
   /** Draws milliseconds between these two multiples of `reactsWithin`. */
   between(least: number, most: number): number;
   /** Draws the nemesis that takes a node away: a partition, a pause or a crash. */
-  nemesis(): string;
+  nemesis(): Outage;
   /** Draws a step with its follow-ups. An outage is often repeated, for example to lose each new leader in turn. */
   anySteps(): Draft[];
   /** Draws the requests and hooks that directly follow a step, which the affected node may miss or leave unfinished. */
@@ -31,20 +39,11 @@ export interface Swarm {
 
 const triggerWeights: Weights<Trigger['on']> = { acknowledgement: 6, leader: 5, time: 2, file: 1, line: 1, message: 1 };
 const roleWeights: Weights<Role> = { leader: 6, cause: 2, follower: 2, any: 1, 'last-returned': 1 };
-/** The weights of the moves between outages. */
-const moveWeights = {
-  stall: 4,
-  'restart-without': 3,
-  hook: 2,
-  send: 2,
-  restart: 2,
-  return: 1,
-  cut: 1,
-  hold: 1,
-  'hang-disk': 1,
-  silence: 1,
-  'change-members': 2,
-} satisfies Weights<Move['do']>;
+/** The moves between outages. */
+const mixedMoves = new Map(
+  moves.flatMap(({ name, inMixedFaults }) => (inMixedFaults ? [[name, inMixedFaults] as const] : [])),
+);
+const moveWeights: Weights<MoveName> = Object.fromEntries([...mixedMoves].map(([name, { weight }]) => [name, weight]));
 
 const shares = {
   /** Partitions are preferred: only a partitioned node keeps running, and a restart clears bad state in memory. */
@@ -55,7 +54,6 @@ const shares = {
   othersReturn: 0.85,
   atOnce: 0.35,
 };
-const mostRequests = 16;
 const mostHookCalls = 3;
 const repetitions = [1, 1, 1, 3, 4];
 
@@ -74,17 +72,17 @@ export const onceServed = (delayMs: number, role: Role, move: Move): Draft => ({
 export function drawSwarm(abilities: Abilities, random: Random): Swarm {
   const triggers = fewOf(random, triggerWeights, (on) => abilities.triggers.includes(on));
   const roles = fewOf(random, roleWeights);
-  const moves = fewOf(
+  const chosenMoves = fewOf(
     random,
     moveWeights,
     (move) => abilities.moves.includes(move),
     (move) => abilities.tried.moves?.[move] ?? 0,
   );
-  const stops = abilities.moves.includes('roll') && random.chance(shares.stops) ? ['stop'] : [];
+  const stops: Outage[] = abilities.moves.includes('roll') && random.chance(shares.stops) ? ['stop'] : [];
   const otherNemeses = random.chance(shares.onlyPartitions)
     ? []
-    : someOf(random, ['pause', ...abilities.crashes, ...stops]);
-  const nemeses = ['partition', ...otherNemeses];
+    : someOf<Outage>(random, ['pause', ...abilities.crashes, ...stops]);
+  const nemeses: Outage[] = ['partition', ...otherNemeses];
   const followUpShares = {
     requests: random.pick([0, 0.5, 1, 1]),
     hook: abilities.hooks.length > 0 ? random.pick([0, 0, 0.7]) : 0,
@@ -101,11 +99,11 @@ export function drawSwarm(abilities: Abilities, random: Random): Swarm {
     nemesis: () => random.pick(nemeses),
     anySteps() {
       const trigger = drawTrigger(random, random.pick(triggers));
-      const withFollowUps = (action: Pick<RoundStep, 'role' | 'move'>): Draft[] => [
+      const withFollowUps = (action: Pick<Draft, 'role' | 'move'>): Draft[] => [
         { trigger, delayMs: drawDelay(swarm, trigger), ...action },
         ...swarm.followUps(),
       ];
-      if (!random.chance(shares.outages)) return withFollowUps(drawMove(swarm, random.pick(moves)));
+      if (!random.chance(shares.outages)) return withFollowUps(drawMove(swarm, random.pick(chosenMoves)));
       const role = random.pick(roles);
       const move: Move = { do: 'leave', by: swarm.nemesis(), othersReturn: random.chance(shares.othersReturn) };
       const times = move.othersReturn ? random.pick(repetitions) : 1;
@@ -124,16 +122,9 @@ export function drawSwarm(abilities: Abilities, random: Random): Swarm {
   return swarm;
 }
 
-export const requests = (random: Random, what: 'requests' | 'reads' = 'requests'): Move => ({
-  do: 'send',
-  what,
-  count: random.int(1, mostRequests),
-});
+export const requests = (random: Random): Move => ({ do: 'send', what: 'requests', count: drawCount(random) });
 
-export const anyHook = ({ abilities: { hooks, tried }, random }: Swarm): Move => ({
-  do: 'hook',
-  name: pickOrLeastTried(random, hooks, (name) => tried.hooks?.[`\`${name}\``] ?? 0),
-});
+export const anyHook = (swarm: Swarm): Move => ({ do: 'hook', name: drawHook(swarm) });
 
 function drawTrigger(random: Random, on: Trigger['on']): Trigger {
   if (on === 'message') return { on, nth: random.int(1, 12) };
@@ -147,32 +138,8 @@ function drawDelay({ random, upTo }: Swarm, trigger: Trigger): number {
   return random.chance(shares.atOnce) ? 0 : upTo(0.25);
 }
 
-function drawMove(swarm: Swarm, name: keyof typeof moveWeights): Pick<RoundStep, 'role' | 'move'> {
-  const { abilities, random } = swarm;
-  const anyRole = random.pick<Role>(['leader', 'follower', 'cause']);
-  switch (name) {
-    case 'restart':
-      return {
-        role: random.pick<Role>([anyRole, anyRole, 'all']),
-        move: { do: name, by: random.pick(abilities.crashes) },
-      };
-    case 'restart-without':
-      return { role: 'leader', move: { do: name, by: random.pick(abilities.crashes) } };
-    case 'return':
-      return { role: random.pick<Role>(['longest-away', 'all']), move: { do: name } };
-    case 'cut':
-      return { role: anyRole, move: { do: name, what: random.pick(['deaf', 'mute', 'link'] as const) } };
-    case 'stall':
-      return { role: random.pick<Role>(['follower', anyRole]), move: { do: name } };
-    case 'hook':
-      return { role: random.pick<Role>(['leader', anyRole]), move: anyHook(swarm) };
-    case 'send':
-      return { role: 'leader', move: requests(random, random.pick(['requests', 'reads'] as const)) };
-    case 'change-members':
-      return { role: 'leader', move: { do: name } };
-    case 'hold':
-    case 'hang-disk':
-    case 'silence':
-      return { role: anyRole, move: { do: name } };
-  }
+function drawMove(swarm: Swarm, name: MoveName): Pick<Draft, 'role' | 'move'> {
+  const drawn = mixedMoves.get(name)?.draw(swarm, swarm.random.pick<Role>(['leader', 'follower', 'cause']));
+  assert(drawn !== undefined, `\`${name}\` is no move of mixed faults`);
+  return { role: drawn.role, move: { do: name, ...drawn.fields } as Move };
 }

@@ -5,10 +5,24 @@ import { catchUpTimeout } from '../generation.ts';
 import type { MoveContext, PlayState } from '../play/state.ts';
 import { type Call, callsOf } from '../witnesses/calls.ts';
 import { partOf } from '../witnesses/periods.ts';
+import type { MoveDefinition } from './definition.ts';
+
+export const callEach: MoveDefinition<'call-each'> = {
+  name: 'call-each',
+  fields: {},
+  needs: [
+    {
+      text: 'optional operations or hooks',
+      isMet: ({ controls, generation }) => callsOf(controls, generation).length > 0,
+    },
+  ],
+  causes: 'nothing',
+  play,
+};
 
 const maxAttempts = 8;
 
-export async function callEach({ round, search, tell }: MoveContext): Promise<void> {
+async function play({ round, search, tell }: MoveContext): Promise<void> {
   const calls = callsOf(search, search.generation);
   if (calls.length === 0) return;
   await round.load.finish();

@@ -3,22 +3,42 @@
  * No client can see that it has also repaired all of its files, so any later damage hits the same node.
  */
 
+import { z } from 'zod';
 import type { JsonObject, NodeId } from '#harness/core/model/types';
 import { stepNote } from '#harness/core/search/round';
 import type { Random } from '#harness/core/util/random';
 import { catchUpTimeout, type Replicas } from '../generation.ts';
 import { makeLead } from '../play/handover.ts';
 import { readAt, servesReads } from '../play/reading.ts';
-import { type MoveContext, type MoveOf, majorityOf, type PlayState, type RoundState, without } from '../play/state.ts';
+import { type MoveContext, majorityOf, type PlayState, type RoundState, without } from '../play/state.ts';
 import { describeLeaving, nameOf } from '../play/words.ts';
 import { hasExited } from '../play/writes/duty.ts';
 import { tryWrite } from '../play/writes/try-write.ts';
-import { cutOff } from './outages.ts';
+import { type FieldsOf, type MoveDefinition, unlessAmong } from './definition.ts';
+import { ofReplicas } from './needs.ts';
+import { cutOff } from './parts/outages.ts';
+
+const fields = { by: z.enum(['bit-flip', 'cut-short', 'wipe']) };
+type Move = FieldsOf<typeof fields>;
+
+export const damage: MoveDefinition<'damage', typeof fields> = {
+  name: 'damage',
+  fields,
+  needs: [
+    ofReplicas(
+      'replicas, and `toleratesDamagedMinority` or `toleratesWipedMinority`',
+      ({ damages }) => damages.length > 0,
+    ),
+  ],
+  whyNot: ({ by }, { damages }) => unlessAmong(by, damages, 'promise to survive'),
+  goal: { rounds: 'damaged replicas' },
+  play,
+};
 
 /** How often the node is stopped cleanly first. That often discards the log from which it would repair its files. */
 const cleanStopShare = 0.6;
 
-export async function damage(context: MoveContext, { by }: MoveOf<'damage'>): Promise<void> {
+async function play(context: MoveContext, { by }: Move): Promise<void> {
   const { round, search, random, tell } = context;
   const { replicas } = search.generation;
   await round.disruptions.settle();

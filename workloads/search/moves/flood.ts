@@ -3,13 +3,31 @@
 import { counted } from '#harness/core/measure/format';
 import { isOk } from '#harness/core/measure/outcomes';
 import type { NodeId } from '#harness/core/model/types';
-import { type MoveContext, type MoveOf, presentNodes, type RoundState, replicaNodes, without } from '../play/state.ts';
+import { type MoveContext, presentNodes, type RoundState, replicaNodes, without } from '../play/state.ts';
+import { countField, type FieldsOf, type MoveDefinition } from './definition.ts';
+import { replicas } from './needs.ts';
+
+const fields = { count: countField.max(1_000_000) };
+type Move = FieldsOf<typeof fields>;
+
+export const flood: MoveDefinition<'flood', typeof fields> = {
+  name: 'flood',
+  fields,
+  needs: [
+    replicas,
+    {
+      text: 'a contract other than `lock`, `events` and `partitioning`',
+      isMet: ({ generation }) => generation.replicas?.floodAt !== undefined,
+    },
+  ],
+  play,
+};
 
 const writers = 16;
 /** In multiples of `reactsWithin`. A slow service gets fewer writes, and one that refuses them gets no more. */
 const times = { longest: 30, withoutSuccess: 2, afterFailure: 0.1 };
 
-export async function flood({ round, search, tell }: MoveContext, { count }: MoveOf<'flood'>): Promise<void> {
+async function play({ round, search, tell }: MoveContext, { count }: Move): Promise<void> {
   const { now, sleep, generation } = search;
   const { replicas, reactsWithin } = generation;
   const floodAt = replicas?.floodAt;

@@ -1,32 +1,21 @@
-/** One turn of a rolling restart. */
+/** A node that has not had its turn in this round is stopped gracefully, and starts again. */
 
-import type { NodeId } from '#harness/core/model/types';
-import type { Generation } from '../generation.ts';
-import type { MoveContext, PlayState } from '../play/state.ts';
+import type { MoveContext } from '../play/state.ts';
 import { nameOf } from '../play/words.ts';
-import { canLeave, endDisruptions, takeAway } from './outages.ts';
+import type { MoveDefinition } from './definition.ts';
+import { endDisruptions, takeAway } from './parts/outages.ts';
+import { nextToStop, nodesToStop } from './parts/stops.ts';
 
-/** A node that does not stop in time is killed, so these are the nodes that may be killed alone. */
-export function nodesToStop(
-  { cluster }: Pick<PlayState, 'cluster'>,
-  { replicas, crashes }: Generation,
-): readonly NodeId[] {
-  if (!cluster.can.has('stop') || !(replicas?.crashes() ?? crashes.nemeses()).includes('kill')) return [];
-  if (replicas !== undefined) return replicas.nodes();
-  const targets = crashes.targets();
-  return cluster.nodes.filter(
-    (node) => targets.includes(node) || (targets.includes('all') && cluster.nodes.length === 1),
-  );
-}
+export const roll: MoveDefinition<'roll'> = {
+  name: 'roll',
+  fields: {},
+  needs: [{ text: 'nodes that survive a kill', isMet: ({ stoppedNodes }) => stoppedNodes > 0 }],
+  nemeses: ['stop'],
+  goal: { rounds: 'rolling restarts' },
+  play,
+};
 
-/** The step's node, or another of those that wait for their turn. */
-export function nextToStop({ round, nodes, random }: MoveContext, waiting: readonly NodeId[]): NodeId | undefined {
-  const candidates = waiting.filter((node) => canLeave(round, node, 'stop'));
-  return [...nodes.filter((node) => candidates.includes(node)), ...random.shuffle(candidates)][0];
-}
-
-/** Stops a node, and starts it again. */
-export async function roll(context: MoveContext): Promise<void> {
+async function play(context: MoveContext): Promise<void> {
   const { round, search, tell } = context;
   const waiting = nodesToStop(search, search.generation).filter((node) => !round.rolled.has(node));
   const node = nextToStop(context, waiting);

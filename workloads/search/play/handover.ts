@@ -2,7 +2,7 @@
 
 import type { Nanos, NodeId } from '#harness/core/model/types';
 import { stepNote } from '#harness/core/search/round';
-import { cutOff } from '../moves/outages.ts';
+import { cutOff } from '../moves/parts/outages.ts';
 import { majorityOf, type PlayState, type RoundState, replicaNodes, without } from './state.ts';
 import { describeLeaving, nameOf } from './words.ts';
 import { awaitWrite } from './writes/await-write.ts';

@@ -5,16 +5,7 @@ import { milliseconds } from '#harness/core/model/define';
 import type { Nanos } from '#harness/core/model/types';
 import { type Round, type RoundStep, stepNote } from '#harness/core/search/round';
 import { createRandom } from '#harness/core/util/random';
-import { callEach } from '../moves/call-each.ts';
-import { damage } from '../moves/damage.ts';
-import { flood } from '../moves/flood.ts';
-import { cutLinks, holdMessages, loseAnswers, slowDown, stallConnections } from '../moves/links.ts';
-import { changeMembers } from '../moves/members.ts';
-import { bringBack, hangDisk, leave, restart, restartWithout } from '../moves/outages.ts';
-import { crashAtNextSite, injectOwnFault } from '../moves/own-faults.ts';
-import { upgrade } from '../moves/redeploy.ts';
-import { callHook, endLoad, sendRequests } from '../moves/requests.ts';
-import { roll } from '../moves/roll.ts';
+import { definitionOf } from '../moves.ts';
 import { Disruptions } from './disruptions.ts';
 import { endRound } from './endings/end-round.ts';
 import { startLoad } from './load.ts';
@@ -101,48 +92,5 @@ function describeMoment(firing: Firing | undefined, wait: Nanos): string {
 
 async function makeMove(context: MoveContext): Promise<void> {
   const { move } = context.step;
-  switch (move.do) {
-    case 'leave':
-      return leave(context, move);
-    case 'return':
-      return bringBack(context);
-    case 'restart':
-      return restart(context, move);
-    case 'restart-without':
-      return restartWithout(context, move);
-    case 'cut':
-      return cutLinks(context, move);
-    case 'hold':
-      return holdMessages(context);
-    case 'stall':
-      return stallConnections(context);
-    case 'lose-answers':
-      return loseAnswers(context, move);
-    case 'slow':
-      return slowDown(context, move);
-    case 'send':
-      return sendRequests(context, move);
-    case 'silence':
-      return endLoad(context);
-    case 'call-each':
-      return callEach(context);
-    case 'hook':
-      return callHook(context, move);
-    case 'change-members':
-      return changeMembers(context, move);
-    case 'roll':
-      return roll(context);
-    case 'hang-disk':
-      return hangDisk(context);
-    case 'flood':
-      return flood(context, move);
-    case 'upgrade':
-      return upgrade(context, move);
-    case 'damage':
-      return damage(context, move);
-    case 'crash-at-site':
-      return crashAtNextSite(context, move);
-    case 'fault':
-      return injectOwnFault(context, move);
-  }
+  return definitionOf(move).play(context, move);
 }

@@ -3,11 +3,11 @@
 import type { ContainerChangeName } from '#harness/core/model/stack/container';
 import type { InjectedFault, StepControls } from '#harness/core/model/steps';
 import type { Nanos, NodeId } from '#harness/core/model/types';
-import type { Move, RoundStep } from '#harness/core/search/round';
+import type { RoundStep } from '#harness/core/search/round';
 import type { Random } from '#harness/core/util/random';
 import type { Tally } from '../coverage.ts';
 import type { Generation } from '../generation.ts';
-import type { SiteSearch } from '../moves/crash-sites.ts';
+import type { SiteSearch } from '../moves/parts/crash-sites.ts';
 import type { Releases } from '../witnesses/periods.ts';
 import type { WrittenSteps } from '../witnesses/written-steps.ts';
 import type { Disruptions } from './disruptions.ts';
@@ -84,8 +84,6 @@ export interface MoveContext {
   /** Describes the move for the report, as a clause: "n1 is cut off". A move that never calls it counts as not made. */
   tell(clause: string): void;
 }
-
-export type MoveOf<Name extends Move['do']> = Extract<Move, { readonly do: Name }>;
 
 export const replicaNodes = ({ generation }: PlayState): readonly NodeId[] => generation.replicas?.nodes() ?? [];
 

@@ -7,6 +7,7 @@ import { isOk } from '#harness/core/measure/outcomes';
 import { injectedFaults } from '#harness/core/measure/phases';
 import type { StepControls } from '#harness/core/model/steps';
 import type { Fault, History } from '#harness/core/model/types';
+import type { Damage } from '../abilities.ts';
 import { canInject, type FaultChoice } from '../faults.ts';
 import type { Generation } from '../generation.ts';
 import { callsOf, hookSucceeded } from './calls.ts';
@@ -31,7 +32,7 @@ export interface Aim {
 export type Means =
   /** Default for `choice`: any. */
   | { readonly do: 'fault'; readonly kind: string; readonly hitsAll?: boolean; readonly choice?: number }
-  | { readonly do: 'damage'; readonly by: string }
+  | { readonly do: 'damage'; readonly by: Damage }
   | { readonly do: 'call-each' | 'change-members' | 'roll-back' };
 
 /** In the order in which they are tried. */
@@ -101,7 +102,7 @@ const aimsOfFaults = (controls: StepControls, { faults }: Generation): Aim[] =>
 const promisedDamages = [
   { by: 'bit-flip', promise: 'toleratesDamagedMinority', what: 'no file of a replica was damaged' },
   { by: 'wipe', promise: 'toleratesWipedMinority', what: 'no disk of a replica was erased' },
-];
+] as const;
 
 /** A damaged node may stay down, which ends the run. */
 const aimsOfDamage = ({ replicas }: Generation): Aim[] =>

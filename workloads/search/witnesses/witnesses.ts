@@ -4,7 +4,7 @@ import type { Interval } from '#harness/core/measure/phases';
 import type { StepControls } from '#harness/core/model/steps';
 import { type Witness, witnessOf } from '#harness/core/test/witnesses';
 import type { Generation } from '../generation.ts';
-import { nodesToUpgrade } from '../moves/redeploy.ts';
+import { nodesToUpgrade } from '../moves/parts/redeploy.ts';
 import type { PlayState } from '../play/state.ts';
 import { type Aim, aimsOf, type Means, untested } from './aims.ts';
 import { describeFailedHook, hookOutcomesIn } from './calls.ts';

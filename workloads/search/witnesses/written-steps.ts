@@ -1,10 +1,11 @@
 /** Counts what became of each step of a steps file. A step that injects a fault or calls a hook needs a witness. */
 
 import type { Fault, History } from '#harness/core/model/types';
-import type { Move, Round, RoundStep } from '#harness/core/search/round';
+import type { Round, RoundStep } from '#harness/core/search/round';
 import { stepHeadings } from '#harness/core/search/step-counts';
 import { type Witness, witnessOf } from '#harness/core/test/witnesses';
 import type { Tally } from '../coverage.ts';
+import { definitionOf } from '../moves.ts';
 
 interface Played {
   readonly hasFired: boolean;
@@ -12,15 +13,6 @@ interface Played {
   /** The faults that began during its move. */
   readonly faults: readonly Fault[];
 }
-
-/** These test nothing by themselves, and are not made if there is nothing to end. */
-const auxiliaryMoves: readonly Move['do'][] = ['return', 'silence', 'send'];
-
-export const countHeldSyncs = (faults: readonly Fault[]): number =>
-  faults
-    .filter(({ nemesis }) => nemesis === 'disk-slow')
-    .flatMap(({ healed }) => healed)
-    .reduce((sum, { affected = 0 }) => sum + affected, 0);
 
 export class WrittenSteps {
   readonly #steps: readonly RoundStep[];
@@ -37,10 +29,9 @@ export class WrittenSteps {
     const place = this.#placeOf(step);
     this.#tally.count(stepHeadings.begun, place);
     if (!hasFired) this.#tally.count(stepHeadings.unfired, place);
-    // If no crash site comes, a node is only killed.
-    const hasMissedSite = step.move.do === 'crash-at-site' && !faults.some(({ trap }) => trap?.site);
+    const hasMissed = definitionOf(step.move).wasMade?.(faults) === false;
     const wasSkipped = faults.length > 0 && faults.every(({ skipped }) => skipped !== undefined);
-    if (!isMade || hasMissedSite || wasSkipped) this.#tally.count(stepHeadings.unmade, place);
+    if (!isMade || hasMissed || wasSkipped) this.#tally.count(stepHeadings.unmade, place);
     else
       this.#faults.set(
         step,
@@ -52,14 +43,14 @@ export class WrittenSteps {
   witnessesIn({ faults }: History): Witness[] | undefined {
     if (this.#steps.length === 0) return undefined;
     return this.#steps
-      .filter(({ move }) => !auxiliaryMoves.includes(move.do))
+      .filter(({ move }) => !definitionOf(move).isAuxiliary)
       .flatMap((step) => {
         const place = this.#placeOf(step);
         const ids = this.#faults.get(step);
         const made = witnessOf(`the move on ${place} was made in no trial`, ids !== undefined);
-        if (ids === undefined || step.move.do !== 'hang-disk') return made;
-        const hasHeld = countHeldSyncs(faults.filter(({ id }) => ids.includes(id))) > 0;
-        return [made, witnessOf(`the hanging disk on ${place} held no sync: give its round a \`rate\``, hasHeld)];
+        const { effect } = definitionOf(step.move);
+        if (ids === undefined || effect?.lackAt === undefined) return made;
+        return [made, witnessOf(effect.lackAt(place), effect.countIn(faults.filter(({ id }) => ids.includes(id))) > 0)];
       });
   }
 

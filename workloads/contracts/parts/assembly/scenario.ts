@@ -9,6 +9,7 @@ import type { History, NodeId } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { defined } from '#harness/core/util/defined';
 import type { ContractService } from '#harness/service/contracts/contract';
+import { smallerMoves } from '#workloads/search/moves';
 import { type ContractDefinition, functionNameOf, type Given, type Plan } from '../definition.ts';
 import { damagedMinority, withoutToleratedDamage } from '../minority.ts';
 import { usableResults } from '../perform.ts';
@@ -79,6 +80,7 @@ export function scenarioOf<Promises extends object>(
       rules,
       waitsLong: isLibrary && !hasEpisodes,
       ...defined({ isOpenEnded, hasEpisodes, realTimeNeed }),
+      ...(hasEpisodes && { smallerMoves }),
     },
     checkers: [
       situationBeside(situation, service, definition.mechanism),

@@ -5,15 +5,10 @@ import type { StepControls } from '#harness/core/model/steps';
 import type { Nanos, NodeId, Operation } from '#harness/core/model/types';
 import { addCoverage, coverageNote, searchCoverageOf } from '#harness/core/search/coverage';
 import { noTrials } from '#harness/core/search/trials';
-import {
-  type FaultChoice,
-  nemesesOfReplicas,
-  onEach,
-  survivedCrashes,
-  unpromisedCrashes,
-} from '#workloads/search/faults';
+import { type FaultChoice, onEach, survivedCrashes, unpromisedCrashes } from '#workloads/search/faults';
 import type { Generation } from '#workloads/search/generation';
 import { clientsFor } from '#workloads/search/load';
+import { nemesesOfReplicas } from '#workloads/search/moves';
 import { type Need, needsPromise, severalNodes } from '../definition.ts';
 import type { Survives } from '../promises.ts';
 

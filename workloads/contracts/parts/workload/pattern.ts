@@ -8,7 +8,8 @@ import type { History, NodeId } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { repeatFailedReads } from '#harness/core/test/failed-reads';
 import type { SearchedService } from '#harness/service/promises';
-import { nemesesOfReplicas, nemesesOfSearch, survivedCrashes } from '#workloads/search/faults';
+import { survivedCrashes } from '#workloads/search/faults';
+import { nemesesOfReplicas, nemesesOfSearch, smallerMoves } from '#workloads/search/moves';
 import { exceptUnprovenTerms } from '../../consensus/rules/terms.ts';
 import { damagedMinority, nemesesOfDamage } from '../minority.ts';
 import { hashesOf } from '../promises.ts';
@@ -61,6 +62,7 @@ export function workloadPattern(service: SearchedService, load: Scenario): Omit<
       pacesWorkload: true,
       isOpenEnded: true,
       hasEpisodes: true,
+      smallerMoves,
       tearsNoWrite: !repairsTornWrites(promises),
       mayRefuse,
       mayStayDown: (history) => damagedMinority(history, promises),

@@ -1,7 +1,7 @@
 /** Takes the place of both other endings if the service names no leader: each node is cut off in turn, so that others take the lead. */
 
 import { stepNote } from '#harness/core/search/round';
-import { cutOff } from '../../moves/outages.ts';
+import { cutOff } from '../../moves/parts/outages.ts';
 import { readAt } from '../reading.ts';
 import { awaitWrite } from '../writes/await-write.ts';
 import type { Aftermath } from './strategy.ts';

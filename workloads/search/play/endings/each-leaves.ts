@@ -2,7 +2,7 @@
 
 import type { NodeId, Operation } from '#harness/core/model/types';
 import { stepNote } from '#harness/core/search/round';
-import { cutOff } from '../../moves/outages.ts';
+import { cutOff } from '../../moves/parts/outages.ts';
 import { makeLead } from '../handover.ts';
 import type { RoundState } from '../state.ts';
 import { describeLeaving } from '../words.ts';

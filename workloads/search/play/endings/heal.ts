@@ -1,7 +1,7 @@
 /** Brings the service back after the last step of a round. */
 
 import { stepNote } from '#harness/core/search/round';
-import { requireAllMembers } from '../../moves/members.ts';
+import { requireAllMembers } from '../../moves/parts/members.ts';
 import { despiteBackoff } from '../backoff.ts';
 import { servesReads } from '../reading.ts';
 import type { RoundState } from '../state.ts';

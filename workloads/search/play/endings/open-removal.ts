@@ -5,7 +5,7 @@
 
 import type { NodeId } from '#harness/core/model/types';
 import type { Random } from '#harness/core/util/random';
-import { mustLeaveFirst, rejoin, requireAllMembers } from '../../moves/members.ts';
+import { mustLeaveFirst, rejoin, requireAllMembers } from '../../moves/parts/members.ts';
 import { makeLead } from '../handover.ts';
 import { presentNodes, type Removal, type RoundState, replicaNodes, without } from '../state.ts';
 import { insistOnWrite } from '../writes/insist.ts';

@@ -11,10 +11,10 @@ import { milliseconds, seconds } from '#harness/core/model/define';
 import type { InjectedFault, StepControls } from '#harness/core/model/steps';
 import type { JsonObject, NodeId, Tried } from '#harness/core/model/types';
 import { assert } from '#harness/core/util/errors';
-import { calledIn } from '../../lib/timeline.ts';
-import { timeUpTo } from '../draws.ts';
-import { canInject } from '../faults.ts';
-import { type Crashes, catchUpTimeout, type Generation } from '../generation.ts';
+import { calledIn } from '#workloads/lib/timeline';
+import { timeUpTo } from '../../draws.ts';
+import { canInject } from '../../faults.ts';
+import { type Crashes, catchUpTimeout, type Generation } from '../../generation.ts';
 import { SiteLedger, type Situation } from './site-ledger.ts';
 
 const shares = {

@@ -5,71 +5,28 @@
 
 import type { NodeId } from '#harness/core/model/types';
 import { stepNote } from '#harness/core/search/round';
-import { catchUpTimeout } from '../generation.ts';
-import { awaitStableLeader } from '../play/endings/settle.ts';
+import { catchUpTimeout } from '../../generation.ts';
+import { awaitStableLeader } from '../../play/endings/settle.ts';
 import {
-  type MoveContext,
-  type MoveOf,
   type PlayState,
   type Removal,
   type RoundState,
   removedNodes,
   replicaNodes,
   without,
-} from '../play/state.ts';
-import { nameOf } from '../play/words.ts';
-import { awaitWrite } from '../play/writes/await-write.ts';
+} from '../../play/state.ts';
+import { nameOf } from '../../play/words.ts';
+import { awaitWrite } from '../../play/writes/await-write.ts';
 import { makeNewMember, returnsEmpty } from './redeploy.ts';
 
 const joinAttempts = 3;
 
-const hasHook = ({ generation }: PlayState, name: string): boolean =>
+export const hasHook = ({ generation }: PlayState, name: string): boolean =>
   generation.replicas?.hooks?.includes(name) === true;
 
-const mayKill = ({ generation }: PlayState): boolean => generation.replicas?.crashes().includes('kill') === true;
+export const mayKill = ({ generation }: PlayState): boolean => generation.replicas?.crashes().includes('kill') === true;
 
-/** Asks the step's node to remove another, or to take the removed one a stage further. */
-export function changeMembers(context: MoveContext, { whom }: MoveOf<'change-members'>): void {
-  const { round, search, random, tell } = context;
-  const [asked] = context.nodes;
-  const [removal, second] = round.removals;
-  if (asked === undefined || !hasHook(search, 'leave') || removal?.node === asked) return;
-  const all = replicaNodes(search);
-  const leader = search.leaders.among(all);
-  const overlaps = whom === 'another' && second === undefined && search.generation.replicas?.takesOverlappingChanges;
-  if (removal === undefined || overlaps) {
-    const others = without(all, [asked, removal === undefined ? leader : removal.node]);
-    const leaver = (whom === 'leader' && mayKill(search) ? leader : undefined) ?? random.pick(others);
-    tell(`${nameOf(search, [asked])} is asked to remove ${leaver === asked ? 'itself' : leaver}`);
-    const begun: Removal = {
-      node: leaver,
-      isCertain: false,
-      needsRestart: whom !== undefined && leaver === leader && mayKill(search),
-    };
-    round.removals.push(begun);
-    search.onceRemoved.add(leaver);
-    inBackground(round, begun, remove(search, asked, begun));
-  } else if (mayAdvance(round, removal) && second?.node !== asked) {
-    tell(`${nameOf(search, [asked])} is asked to ${describeStage(search, removal)}`);
-    inBackground(round, removal, advance(round, asked, removal));
-  }
-}
-
-function inBackground(round: RoundState, removal: Removal, change: Promise<void>): void {
-  removal.isChanging = true;
-  round.load.track(change.finally(() => (removal.isChanging = false)));
-}
-
-function mayAdvance({ search, disruptions }: RoundState, removal: Removal): boolean {
-  // A second request about the same node could overtake one whose outcome is unknown.
-  if (removal.isChanging || !removal.isCertain) return false;
-  if (removal.isLearner) return true;
-  if (!returnsEmpty(search)) return !removal.needsRestart || disruptions.at(removal.node).length === 0;
-  // A new member may exit if it reaches no other. That is allowed only until it has its vote.
-  return (hasHook(search, 'addLearner') ? disruptions.at(removal.node) : disruptions.active).length === 0;
-}
-
-function describeStage(search: PlayState, { node, isLearner, needsRestart }: Removal): string {
+export function describeStage(search: PlayState, { node, isLearner, needsRestart }: Removal): string {
   if (isLearner) return `give ${node} its vote`;
   const how = returnsEmpty(search)
     ? 'as a new member with an empty disk'
@@ -77,12 +34,12 @@ function describeStage(search: PlayState, { node, isLearner, needsRestart }: Rem
   return `add ${node} ${how}${hasHook(search, 'addLearner') ? ', without a vote' : ''}`;
 }
 
-async function remove(search: PlayState, asked: NodeId, removal: Removal): Promise<void> {
+export async function remove(search: PlayState, asked: NodeId, removal: Removal): Promise<void> {
   const { type } = await search.hook({ action: 'leave', node: asked, input: removal.node });
   removal.isCertain = type === 'ok';
 }
 
-async function advance(round: RoundState, asked: NodeId, removal: Removal): Promise<void> {
+export async function advance(round: RoundState, asked: NodeId, removal: Removal): Promise<void> {
   const { search } = round;
   const { node, isLearner = false } = removal;
   if (returnsEmpty(search) && !isLearner) removal.down ??= await makeNewMember(search, node);

@@ -2,11 +2,12 @@ import { expect, it } from 'vitest';
 import type { NodeId } from '#harness/core/model/types';
 import { createRandom } from '#harness/core/util/random';
 import { type FakeGroup, fakeGroup } from '../play/group.fixture.ts';
-import type { MoveContext, MoveOf } from '../play/state.ts';
-import { changeMembers, requireAllMembers } from './members.ts';
+import type { MoveContext } from '../play/state.ts';
+import { changeMembers } from './change-members.ts';
+import { requireAllMembers } from './parts/members.ts';
 
 /** Returns the clause that tells the move. */
-function change({ round }: FakeGroup, asked: NodeId, whom?: MoveOf<'change-members'>['whom']): string | undefined {
+function change({ round }: FakeGroup, asked: NodeId, whom?: 'leader' | 'another'): string | undefined {
   let told: string | undefined;
   const context = {
     round,
@@ -15,7 +16,7 @@ function change({ round }: FakeGroup, asked: NodeId, whom?: MoveOf<'change-membe
     random: createRandom(1),
     tell: (text: string) => (told = text),
   };
-  changeMembers(context as unknown as MoveContext, { do: 'change-members', ...(whom && { whom }) });
+  changeMembers.play(context as unknown as MoveContext, { ...(whom && { whom }) });
   return told;
 }
 

@@ -1,0 +1,61 @@
+/** Takes nodes away with a nemesis. */
+
+import { z } from 'zod';
+import type { NodeId } from '#harness/core/model/types';
+import type { Disruption } from '../play/disruptions.ts';
+import { surplusOf } from '../play/roles.ts';
+import { type MoveContext, majorityOf, presentNodes, replicaNodes, without } from '../play/state.ts';
+import { describeEnds, describeLeaving } from '../play/words.ts';
+import { crashField, type FieldsOf, type MoveDefinition, unlessAmong } from './definition.ts';
+import { replicas } from './needs.ts';
+import { allowedNemesis, canLeave, cutOff, takeAway } from './parts/outages.ts';
+
+const fields = {
+  by: z.enum(['partition', 'pause', 'stop', ...crashField.options]),
+  /** Link faults end, and the nodes away longest return if more than a minority would be away. */
+  othersReturn: z.boolean().default(false),
+};
+type Move = FieldsOf<typeof fields>;
+
+export const leave: MoveDefinition<'leave', typeof fields> = {
+  name: 'leave',
+  fields,
+  needs: [replicas],
+  nemeses: ['partition', 'pause'],
+  takesBackend: true,
+  whyNot({ by }, { crashes }) {
+    const stops = crashes.includes('kill') ? ['stop'] : [];
+    return unlessAmong(by, ['partition', 'pause', ...stops, ...crashes], 'promise to survive');
+  },
+  goal: { rounds: 'overlapping outages', capability: 'cut' },
+  plainer: (move) => (move.othersReturn ? { ...move, do: 'leave', othersReturn: false } : undefined),
+  play,
+};
+
+/** The share of partitions that cut a node off together with others, if they can still be a minority. */
+const withCompanionsShare = 0.4;
+
+async function play(context: MoveContext, move: Move): Promise<void> {
+  const { round, search, tell } = context;
+  const { disruptions } = round;
+  const by = allowedNemesis(context, move.by);
+  const chosen = context.nodes.filter((node) => canLeave(round, node, by));
+  if (chosen.length === 0) return;
+  const companions = by === 'partition' && chosen.length === 1 ? companionsOf(context) : [];
+  const nodes = [...chosen, ...companions];
+  const returning = without(surplusOf(search, [...without(disruptions.away, nodes), ...nodes]), nodes);
+  const isOver = (one: Disruption): boolean =>
+    one.kind === 'links' || one.nodes.some((node) => returning.includes(node));
+  const ending = move.othersReturn ? disruptions.active.filter(isOver) : [];
+  const leaving = `${describeLeaving(search, nodes, by)}${companions.length > 0 ? ' together' : ''}`;
+  tell(ending.length === 0 ? leaving : `${leaving}, and ${describeEnds(ending)}`);
+  await (companions.length > 0 ? cutOff(round, nodes) : takeAway(round, nodes, by));
+  // Not awaited: the next step may have to reach the isolated node before that node notices its isolation.
+  round.load.track(disruptions.end(ending));
+}
+
+function companionsOf({ round, search, nodes, random }: MoveContext): NodeId[] {
+  if (!random.chance(withCompanionsShare)) return [];
+  const others = without(presentNodes(round), nodes).filter((node) => canLeave(round, node, 'partition'));
+  return random.shuffle(others).slice(0, Math.max(0, replicaNodes(search).length - majorityOf(search) - 1));
+}

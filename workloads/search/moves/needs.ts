@@ -1,0 +1,36 @@
+/** What several moves need that not every service or world has. */
+
+import type { Capability } from '#harness/core/faults/cluster';
+import type { StepControls } from '#harness/core/model/steps';
+import type { Abilities } from '../abilities.ts';
+import type { Generation } from '../generation.ts';
+
+export interface Need {
+  /** Completes "needs …". */
+  readonly text: string;
+  /** Only a service with replicas can meet it. */
+  readonly isOfReplicas?: true;
+  isMet(subject: Subject): boolean;
+}
+
+/** The service under test, in its world. */
+export interface Subject extends Omit<Abilities, 'moves' | 'unmetNeeds'> {
+  readonly controls: StepControls;
+  readonly generation: Generation;
+}
+
+export const ofReplicas = (text: string, isMet: Need['isMet']): Need => ({ text, isOfReplicas: true, isMet });
+
+export const replicas = ofReplicas('replicas', ({ isReplicated }) => isReplicated);
+
+export const electingReplicas = ofReplicas(
+  'replicas that elect a leader',
+  ({ isReplicated, electsLeader }) => isReplicated && electsLeader,
+);
+
+export const crashingReplicas = ofReplicas('replicas and `survives`', ({ crashes }) => crashes.length > 0);
+
+export const worldWith = (capability: Capability, text: string): Need => ({
+  text,
+  isMet: ({ controls }) => controls.cluster.can.has(capability),
+});
