@@ -9,7 +9,7 @@ export interface FaultChoice {
   readonly kind: string;
   /** Whether healing the fault restarts a node. If so, the fault may be injected again while the node recovers. */
   readonly restarts?: boolean;
-  /** The service need not go on after it, so only its witness draws it, and it ends the trial. Default: false. */
+  /** The service need not go on after it, so only a trial has it, and ends with it. Default: false. */
   readonly endsRun?: boolean;
   /** It hits all nodes at once. Default: false. */
   readonly hitsAll?: boolean;

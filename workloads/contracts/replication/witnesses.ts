@@ -1,10 +1,13 @@
 /** How the search puts the optional operations, promises and hooks of a primary and its replicas to the test. */
 
-import type { History, NodeId, Operation } from '#harness/core/model/types';
+import type { History, Nanos, NodeId, Operation } from '#harness/core/model/types';
 import type { FaultChoice } from '../../search/faults.ts';
 import type { Generation } from '../../search/generation.ts';
 import { type Aim, type Means, untested } from '../../search/witnesses/aims.ts';
 import { hookSucceeded, operationCall, operationSucceeded } from '../../search/witnesses/calls.ts';
+import { partOf } from '../../search/witnesses/periods.ts';
+import { injected } from '../parts/history.ts';
+import { never } from '../parts/intervals.ts';
 import { faultsOfPrimaries, firstClaimsOf, primaryAt } from './rules/primaries.ts';
 import type { ReplicaSet } from './scenarios/replica-set.ts';
 
@@ -28,6 +31,7 @@ export function promiseTestsOf(
   ];
   const aims = [
     ...(hasFault('restart') ? [restartOfPrimary] : []),
+    ...(has('delete') && promises.rejoins ? [deleteAfterRestarts(set)] : []),
     ...[
       ...(hasFault('failover') ? failovers(set) : []),
       ...(hasFault(shardOutage) ? [writesElsewhere] : []),
@@ -52,6 +56,22 @@ const isDelete = ({ action, input }: Operation): boolean => action === 'write' &
 const faultOf = (kind: string): Means => ({ do: 'fault', kind });
 
 const writesElsewhere: Aim = { ...operationSucceeded('writeElsewhere'), means: faultOf(shardOutage) };
+
+/** No fault hits all members at once. So each replica restarts, and one of them then takes over from a killed primary. */
+function deleteAfterRestarts({ members }: ReplicaSet): Aim {
+  const restarts = members.slice(1).map((_, choice): Means => ({ do: 'fault', kind: 'kill', choice }));
+  const { isSeenIn } = operationSucceeded('delete', isDelete);
+  return {
+    name: 'delete after restarts',
+    means: { do: 'call-each', after: [...restarts, { do: 'fault', kind: 'failover', choice: 0 }] },
+    isSeenIn(history) {
+      const kills = injected(history, 'kill');
+      const restartOf = (member: NodeId): Nanos => kills.find(({ nodes }) => nodes.includes(member))?.until ?? never;
+      return isSeenIn(partOf(history, { from: Math.max(...members.map(restartOf)), to: never }));
+    },
+    lackIn: () => 'no `delete` succeeded after each member had restarted',
+  };
+}
 
 const restartOfPrimary: Aim = {
   name: 'toleratesRestart',

@@ -57,6 +57,21 @@ export const lostPrimaries: RoundKind = {
     singleFaults.draw({ ...swarm, abilities: { ...abilities, faults: faultsOfPrimary(abilities) } }, turn),
 };
 
+const lastFaultsOf = ({ faults }: Abilities): Abilities['faults'] => faults.filter(({ endsRun }) => endsRun);
+
+/** The service need not go on after such a fault, so a long run has none. Each hits other bytes, and one is rarely enough. */
+const lastFaults: RoundKind = {
+  ...singleFaults,
+  name: 'faults that end a trial',
+  weight: 0,
+  trials: { weight: 8, rounds: 1 },
+  isPossible: (abilities) => lastFaultsOf(abilities).length > 0,
+  draw({ abilities, random }, turn) {
+    const { kind, choice } = itemAt(lastFaultsOf(abilities), turn);
+    return [after(random.int(0, 500), 'any', { do: 'fault', kind, choice })];
+  },
+};
+
 /** Any trigger, role and move. */
 const mixedFaults: RoundKind = {
   name: 'mixed faults',
@@ -223,6 +238,7 @@ export const faultKinds = [
   longOutages,
   lostAnswers,
   hangingDisks,
+  lastFaults,
 ];
 
 const itemAt = <Item>(items: readonly Item[], turn: number): Item => items[turn % items.length] as Item;

@@ -35,7 +35,7 @@ export const possibleKinds = (abilities: Abilities): RoundKind[] =>
 /** The kinds with which a long run begins. A run of the default length plays at least these, so the dearest is left out. */
 export function firstKinds(abilities: Abilities): RoundKind[] {
   const kinds = possibleKinds(abilities)
-    .filter((kind) => kind !== busyAbsences)
+    .filter((kind) => kind !== busyAbsences && kind.weight > 0)
     .flatMap((kind) => (kind === lostPrimaries ? faultsOfPrimary(abilities).map(() => kind) : kind));
   if (!abilities.hasLastingFaults) return kinds;
   const others = kinds.filter((kind) => ![singleFaults, lostPrimaries, longOutages].includes(kind));

@@ -41,13 +41,19 @@ const rollback: RoundKind = {
   draw: ({ between }) => [onceServed(between(0.5, 1), 'any', { do: 'upgrade', back: true })],
 };
 
+function kindsOf(means: Means): RoundKind[] {
+  if (means.do === 'roll-back') return [kindFor(means), rollback];
+  const earlier = means.do === 'call-each' ? (means.after ?? []) : [];
+  return [...earlier, means].map(kindFor);
+}
+
 /** The rounds for each means, stage after stage. */
 export function kindsFor(wanted: readonly Wanted[]): RoundKind[] {
   const ofStage = (stage: Wanted['stage']): RoundKind[] =>
     groupsOf(
       wanted.filter((one) => one.stage === stage),
       ({ means }) => JSON.stringify(means),
-    ).flatMap(([{ means }]) => (means.do === 'roll-back' ? [kindFor(means), rollback] : kindFor(means)));
+    ).flatMap(([{ means }]) => kindsOf(means));
   const upgraded = ofStage('new');
   return [...ofStage('old'), ...(upgraded.length > 0 ? [plainUpgrade, ...upgraded] : []), ...ofStage('last')];
 }

@@ -33,7 +33,9 @@ export type Means =
   /** Default for `choice`: any. */
   | { readonly do: 'fault'; readonly kind: string; readonly hitsAll?: boolean; readonly choice?: number }
   | { readonly do: 'damage'; readonly by: Damage }
-  | { readonly do: 'call-each' | 'change-members' | 'roll-back' };
+  /** `after`: the rounds that come first. Default: none. */
+  | { readonly do: 'call-each'; readonly after?: readonly Means[] }
+  | { readonly do: 'change-members' | 'roll-back' };
 
 /** In the order in which they are tried. */
 export function aimsOf(controls: StepControls, generation: Generation): Aim[] {

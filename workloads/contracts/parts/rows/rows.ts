@@ -70,8 +70,11 @@ export function rowsOf(controls: StepControls, canDelete: boolean, patience: Nan
         const read = () => tryOut(controls, () => ({ action: 'read', key, input: null, node }));
         const wasRead = await within(lag + seconds(2), async () => (await read()).completion.output === value);
         if (wasRead) return;
+        const problem = `\`read\` did not return ${value} after \`${action}\`, even without faults`;
+        // Both functions have just found that key, so the service has kept what it claims to have deleted.
+        if (action === 'delete' && (await read()).completion.output === input) controls.giveUp(problem);
         throw new Refusal(
-          `The operation \`read\` did not return ${value} after \`${action}\`, even without faults.`,
+          `The operation ${problem}.`,
           'Check that both use `key`, and that `read` returns null for a missing one.',
         );
       };
