@@ -85,7 +85,7 @@ describe('the command line', () => {
       'There is no nemesis `kil`. Did you mean `kill`?',
     ],
     ['run -w process --workload echo --bin cat --nemesis missing', 64, 'There is no nemesis `missing`.'],
-    ['explain split-brian', 3, 'There is no pattern, nemesis, workload or checker `split-brian`.'],
+    ['explain split-brian', 3, 'There is no pattern, nemesis, workload, checker or anomaly `split-brian`.'],
     ['replay consensus/split-brain', 64, '--seed'],
     ['replay nowhere.jsonl', 64, 'There is no file `nowhere.jsonl`.'],
     ['shrink etcd/stale-read', 3, '`etcd/stale-read` does not run in the simulator'],

@@ -40,7 +40,7 @@ describe('a name collision', () => {
   });
 });
 
-it("a target's checker has a qualified name, and a bare name only if that is unambiguous", () => {
+it("a target's checker has only a qualified name", () => {
   const [mine, other] = [() => generalCheckers.crashes(), () => generalCheckers.crashes()];
   const targets = [
     target('a', { checkers: { effects: mine, shared: mine, unique: mine } }),
@@ -51,8 +51,8 @@ it("a target's checker has a qualified name, and a bare name only if that is una
     effects: generalCheckers.effects,
     'a/effects': mine,
     'b/shared': other,
-    unique: mine,
+    'a/unique': mine,
   });
   expect(checkers).toHaveProperty(['retry/effects']);
-  expect(checkers).not.toHaveProperty('shared');
+  expect(checkers).not.toHaveProperty('unique');
 });

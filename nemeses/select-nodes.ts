@@ -5,7 +5,6 @@
  * fault is skipped.
  */
 import type { Cluster, FaultContext, Heal, Nemesis, Topology } from '../harness/core/faults/cluster.ts';
-import { notStaged } from '../harness/core/faults/evidence.ts';
 import { replicasOf, withServices } from '../harness/core/faults/topology.ts';
 import { defineNemesis } from '../harness/core/model/define.ts';
 import type { JsonObject, Nanos, NodeId } from '../harness/core/model/types.ts';
@@ -59,7 +58,7 @@ export async function selectNodes(context: FaultContext, options: JsonObject): P
   const members = membersOf(context.cluster);
   const nodes = candidates(context.cluster, options).filter((node) => members.includes(node));
   if (nodes.length === 0) {
-    context.skip(`no node has the role ${JSON.stringify(options.role)}`);
+    context.skip(`no node has the role ${JSON.stringify(options.role)}`, 'role');
     return undefined;
   }
   if (target === 'all') return nodes;
@@ -138,7 +137,7 @@ export function candidates(cluster: Cluster, options: JsonObject): readonly Node
 /** Skips the fault if the `role` option matches no node. */
 export function skipUnknownRole({ cluster, skip }: FaultContext, options: JsonObject): boolean {
   if (candidates(cluster, options).length > 0) return false;
-  skip(`no node has the role ${JSON.stringify(options.role)}`);
+  skip(`no node has the role ${JSON.stringify(options.role)}`, 'role');
   return true;
 }
 
@@ -152,7 +151,7 @@ export async function findPrimary(context: FaultContext, options: JsonObject): P
     if (context.over() || cluster.now() >= deadline) break;
     await cluster.sleep(pollInterval);
   }
-  context.skip('no leader found');
+  context.skip('no leader found', 'leader');
   return undefined;
 }
 
@@ -213,7 +212,7 @@ export function awaitOnHeal(loop: Promise<void>): Heal {
 
 /** Records that a fault with several steps never got to its last. With `checkCoverage`, a run is inconclusive if none did. */
 export async function recordNotStaged({ inflict }: FaultContext, reason: string): Promise<void> {
-  const evidence = { took: false, nothingToDo: true, how: `${notStaged}${reason}` } as const;
+  const evidence = { took: false, nothingToDo: true, isUnstaged: true, how: `not staged: ${reason}` } as const;
   await inflict(Promise.resolve({ evidence, heal: async () => ({ took: true, how: 'nothing to undo' }) }));
 }
 

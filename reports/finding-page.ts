@@ -14,6 +14,7 @@ import type { DocumentCard } from '../harness/core/model/target.ts';
 import type { Nanos, WorldKind } from '../harness/core/model/types.ts';
 import type { Anomaly } from '../harness/core/model/verdict.ts';
 import { describeSearch } from '../harness/core/search/trials.ts';
+import { isOutage } from '../harness/core/test/anomalies.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { earliestFirst } from './blame.ts';
@@ -40,7 +41,6 @@ import {
   testStatus,
   violationOf,
 } from './model.ts';
-import { isOutage } from './outage.ts';
 import { storedReplay } from './replay-command.ts';
 import { type RunPage, runPage } from './run-page.ts';
 import type { DisplayStatus } from './status.ts';
@@ -296,7 +296,7 @@ function recoveryText(runs: Pick<FlawPage, VariantName>, breakdowns: FlawPage['b
 
 function recovery({ verdicts }: RunPage, breakdown: Breakdown | undefined): string {
   // The times are only those of the faults after which an operation succeeded.
-  const outage = verdicts.flatMap(({ anomalies }) => anomalies).find(isOutage);
+  const outage = verdicts.flatMap(({ anomalies }) => anomalies).find(({ name }) => isOutage(name));
   if (outage !== undefined) return `did not recover in time (${outage.name})`;
   const times = (breakdown?.recoveries ?? []).flatMap(({ afterHeal }) => afterHeal ?? []);
   if (times.length === 0) return 'not measured';

@@ -66,15 +66,11 @@ function wouldPass({ valid, checker, details, doubtfulPromises }: Verdict, { pro
   return measured <= atMost;
 }
 
-/** Results from before 0.11.0 have only the reason for a skip: "needs the promise `fair`". */
-const promiseInOldReason = (because: string): string | undefined => /^needs the promise `(\w+)`$/.exec(because)?.[1];
-
 /** Only their own scenarios put some promises to the test, so no run shows a value to propose. */
 function untried(owner: string, findings: readonly Finding[], proposed: readonly Unpromised[]): Proposal[] {
   const needs = findings
     .flatMap(({ pattern }) => pattern.contract?.skipped ?? [])
-    .flatMap(({ name, because, promise: stored }) => {
-      const promise = stored ?? promiseInOldReason(because);
+    .flatMap(({ name, promise }) => {
       return promise === undefined || proposed.some((one) => one.promise === promise) ? [] : { promise, name };
     });
   const lines = groupsOf(needs, ({ promise }) => promise).map(

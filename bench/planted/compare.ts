@@ -67,5 +67,5 @@ async function measureSimulator(project: string, words: readonly string[]): Prom
   if (scenario?.outcome !== 'PASS' || scenario.search === undefined)
     throw new Error(`The control did not pass. See ${log}.`);
   const { coverage, milliseconds } = scenario.search;
-  return Number(coverage.counts.seen?.['leader changes']) / (milliseconds / 60_000);
+  return Number(coverage.counts.seen?.leaderChanges) / (milliseconds / 60_000);
 }

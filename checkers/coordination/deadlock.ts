@@ -49,7 +49,7 @@ export const deadlock = ({ withinMs = 250 }: DeadlockOptions = {}): Checker => (
       return { operation, from, until };
     });
     const holds = requests.flatMap((operation) => holdOf(operation, history));
-    if (holds.length === 0) return abstained(name, 'skipped: no lock was granted', ['deadlock']);
+    if (holds.length === 0) return abstained(name, 'no lock was granted', ['deadlock']);
     const limit = milliseconds(withinMs) + longestStall(history);
     const cycles = waits
       .flatMap((wait) => {

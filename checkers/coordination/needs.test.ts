@@ -8,7 +8,7 @@ type Parts = Parameters<typeof historyOf>[0];
 const degraded = (options: Readonly<Record<string, number>>, from = 100, until = 900) =>
   fault('dependency', ['n2'], from, until, { options });
 const failing = degraded({ failureRate: 1 });
-const partition = (what: string) => fault('partition', ['n1', 'n2', 'n3'], 100, 900, { what });
+const partition = (sides?: string[][]) => fault('partition', ['n1', 'n2', 'n3'], 100, 900, sides && { sides });
 const slowDisk = fault('disk-slow', ['n2'], 100, 900, { options: { byMs: 50 } });
 const down = (node: string) => [event(node, 'killed', 100), event(node, 'started', 900)];
 
@@ -21,7 +21,7 @@ describe('needs', () => {
   test.each<[string, Parts, Partial<Need>?]>([
     ['n2 was down', { events: down('n2') }],
     ['n2 was paused', { events: [event('n2', 'paused', 100), event('n2', 'resumed', 900)] }],
-    ['n2 was cut off', { faults: [partition('{n1 n3} | {n2}')] }],
+    ['n2 was cut off', { faults: [partition([['n1', 'n3'], ['n2']])] }],
     ['n2 was failing every request', { faults: [failing] }],
     ['n2 was delaying every answer by 50 ms', { faults: [degraded({ latencyMs: 50 })] }],
     ['n2 was delaying every sync by 50 ms', { faults: [slowDisk] }, { synced: true }],
@@ -38,8 +38,8 @@ describe('needs', () => {
     ['it ended after the outage', { events: down('n2'), operations: [ok('write', 1, null, 400, 910)] }],
     ['it may reuse an earlier answer', { events: down('n2') }, { reusesMs: 350 }],
     ['enough other nodes were up', { events: down('n2') }, { nodes: ['n1', 'n2', 'n3'], atLeast: 2 }],
-    ['both nodes were on the same side', { faults: [partition('{n1 n2} | {n3}')] }],
-    ['the partition had a bridge', { faults: [partition('{n1} — n3 — {n2}')] }],
+    ['both nodes were on the same side', { faults: [partition([['n1', 'n2'], ['n3']])] }],
+    ['the partition had a bridge', { faults: [partition()] }],
     ['only some requests failed', { faults: [degraded({ failureRate: 0.9 })] }],
     ['it took as long as the delay', { faults: [degraded({ latencyMs: 20 })] }],
     ['it needs no sync', { faults: [slowDisk] }],

@@ -31,7 +31,7 @@ export const overtaking = ({ most = 5 }: OvertakingOptions = {}): Checker => ({
         request.completion.type !== 'fail' && request.calledAt >= firstGrantAt && !overlapsFault(history, request),
     );
     if (waits.length === 0)
-      return abstained(name, 'skipped: no fault-free lock request followed the first grant', ['starvation']);
+      return abstained(name, 'no fault-free lock request followed the first grant', ['starvation']);
     let worst = 0;
     const starved: Anomaly[] = [];
     for (const operation of waits) {

@@ -52,7 +52,7 @@ function check(history: History, { event, initial, edges }: StateMachineOptions)
   const taken = Object.entries(counts).map(([edge, count]) => `${edge} ${count}×`);
   const text = taken.length === 0 ? 'no transition was seen' : taken.join(', ');
   if (anomalies.length > 0) return invalid(name, anomalies, `${text}. ${anomalies[0]?.because}`, counts);
-  return taken.length === 0 ? abstained(name, `skipped: ${text}`) : valid(name, text, counts);
+  return taken.length === 0 ? abstained(name, text) : valid(name, text, counts);
 }
 
 function transitionOf(data: Json | undefined): {

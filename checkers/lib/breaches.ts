@@ -23,7 +23,7 @@ export const breaches = ({ name, anomaly, what, cases }: BreachesOptions): Check
   name,
   check(history) {
     const all = cases(history);
-    if (all.length === 0) return abstained(name, `skipped: there were no ${what}`, [anomaly]);
+    if (all.length === 0) return abstained(name, `there were no ${what}`, [anomaly]);
     const anomalies: Anomaly[] = [];
     for (const { at, operations = [], breach } of all) {
       if (breach !== undefined) anomalies.push({ name: anomaly, because: breach, operations, at });

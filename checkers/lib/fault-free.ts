@@ -46,14 +46,14 @@ export const faultFreeChecker = (
   onlyAsPlanned({
     name,
     check(history) {
-      if (history.header.world !== 'sim') return abstained(name, 'skipped: it runs only in the simulator');
+      if (history.header.world !== 'sim') return abstained(name, 'it runs only in the simulator');
       const isFaultFree = faultFreeFilter(history, options);
       const sampled = requirements.map((requirement) => ({
         requirement,
         slices: slicesOf(requirement.samples(history).filter(isFaultFree)),
       }));
       if (sampled.every(({ slices }) => slices.length < minBadSlices)) {
-        const why = `skipped: less than ${formatDuration(minBadSlices * sliceLength)} without faults`;
+        const why = `less than ${formatDuration(minBadSlices * sliceLength)} without faults`;
         const anomalies = requirements.map(({ anomaly }) => anomaly);
         return abstained(name, why, anomalies);
       }

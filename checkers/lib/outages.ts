@@ -89,9 +89,7 @@ function faultOutages(history: History, fault: Fault): Outage[] {
 }
 
 /** Only a partition into groups, such as `{n1 n2} | {n3}`, blocks both directions of every link that it affects. */
-function partitionOutages({ what, from }: Fault, to: Nanos): Outage[] {
-  if (!/^\{[^{}]+\}( \| \{[^{}]+\})+$/.test(what)) return [];
-  const groups = what.split(' | ').map((group) => group.slice(1, -1).split(' '));
+function partitionOutages({ sides: groups = [], from }: Fault, to: Nanos): Outage[] {
   return groups.flatMap((group) => {
     const peers = groups.filter((other) => other !== group).flat();
     return group.map((node): Outage => ({ node, kind: 'cut-off', from, to, peers }));

@@ -28,7 +28,7 @@ export const withPrerequisites = (checker: Checker, prerequisites: Prerequisites
   check(history) {
     if (!isOfService(history)) return checker.check(history);
     if (prerequisites.simulator && history.header.world !== 'sim') {
-      return abstained(checker.name, 'skipped: it runs only in the simulator');
+      return abstained(checker.name, 'it runs only in the simulator');
     }
     const lacks = lacksOf(history, prerequisites);
     return lacks.length === 0 ? checker.check(history) : unknown(checker.name, `it needs ${lacks.join(', and ')}`);

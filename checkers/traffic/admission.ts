@@ -55,7 +55,7 @@ export const admission = (options: AdmissionOptions): Checker => ({
     if (rejected > 0) return valid(name, text);
     const reason = `the limit was never reached (${text} with HTTP 429 or \`limited\`)`;
     // Under custom faults, too few requests may get through to reach the limit.
-    return isAsPlanned(history.header.changed) ? unknown(name, reason) : abstained(name, `skipped: ${reason}`);
+    return isAsPlanned(history.header.changed) ? unknown(name, reason) : abstained(name, reason);
   },
 });
 

@@ -54,7 +54,7 @@ export const deadline = ({ withinMs, slackMs = 200 }: DeadlineOptions): Checker 
       ({ calledAt, returnedAt = endedAt }) =>
         calledAt >= readyAt && !isDisturbed(history, { from: calledAt, to: returnedAt }, otherFaults),
     );
-    if (calls.length === 0) return abstained(name, 'skipped: every call overlapped another fault', ['late-answer']);
+    if (calls.length === 0) return abstained(name, 'every call overlapped another fault', ['late-answer']);
     const late = calls.filter(({ node, calledAt, returnedAt = endedAt }) => {
       const excess = returnedAt - calledAt - milliseconds(withinMs + slackMs);
       return excess > 0 && excess > stalledWithin(history, node, { from: calledAt, to: returnedAt });

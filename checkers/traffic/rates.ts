@@ -77,7 +77,7 @@ function check(options: RatesOptions, samples: readonly Sample[]): Verdict {
   const test = `exact binomial test, α = ${alpha}${samples.length > 1 ? ` over ${samples.length} samples` : ''}`;
   if (samples.length === 0) {
     const reason = `there was no sample of ${events} (expected: ${text})`;
-    return options.optional ? abstained(name, `skipped: ${reason}`) : unknown(name, reason);
+    return options.optional ? abstained(name, reason) : unknown(name, reason);
   }
   const pooled = options.pooled === true && samples.length > 1;
   const level = (pooled ? alpha / 2 : alpha) / samples.length;
@@ -115,7 +115,7 @@ function check(options: RatesOptions, samples: readonly Sample[]): Verdict {
   if (small > 0) {
     const reason = `${small} of ${samples.length} samples are too small to test. ${all}`;
     if (!options.optional) return unknown(name, reason, details);
-    if (small === samples.length) return { ...abstained(name, `skipped: ${reason}`), details };
+    if (small === samples.length) return { ...abstained(name, reason), details };
   }
   return valid(name, all, details);
 }

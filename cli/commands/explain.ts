@@ -1,4 +1,4 @@
-/** `pitchpole explain`: describes every pattern, nemesis, workload and checker that has the given name. */
+/** `pitchpole explain`: describes every pattern, nemesis, workload, checker and anomaly that has the given name. */
 
 import { Chalk, type ChalkInstance } from 'chalk';
 import type { Registry } from '../../controller/build-registry.ts';
@@ -8,6 +8,8 @@ import { suggestion } from '../../controller/options/values.ts';
 import { isSimulatedByDefault } from '../../controller/running/simulated-services.ts';
 import { allOrNothing, races } from '../../harness/applications/points/flow-tests.ts';
 import { nemesesOf } from '../../harness/core/faults/fault-plan.ts';
+import { guaranteeOf } from '../../harness/core/test/anomalies.ts';
+import { guarantees } from '../../harness/core/test/guarantees.ts';
 import { isPaired, type Test, testsOf } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { configFlags, shellWord } from '../../harness/core/util/shell.ts';
@@ -45,6 +47,7 @@ export async function explain(
     ...allPatterns(registry)
       .filter(({ pattern }) => pattern.id === name)
       .map((chosen) => patternLines(chosen, config, style)),
+    ...anomalyBlocks(name, style),
     ...kinds
       .filter((kind) => Object.hasOwn(registry[kind], name))
       .map((kind) => definitionLines(registry, kind, name, style)),
@@ -55,6 +58,14 @@ export async function explain(
   if (blocks.length === 0) throw unknownName(registry, name);
   context.stdout.write(`${blocks.map((lines) => lines.join('\n')).join('\n\n')}\n`);
   return 0;
+}
+
+function anomalyBlocks(name: string, { chalk, width }: Style): string[][] {
+  const guarantee = guaranteeOf(name);
+  if (guarantee === undefined) return [];
+  return [
+    [`${chalk.bold(name)}  ${chalk.dim('anomaly')}`, '', ...wrap('It breaks this guarantee: ', guarantee, width)],
+  ];
 }
 
 /** The tests of `run -- <command>` are in no config file. Takes `races` or `shop/races`. */
@@ -73,10 +84,10 @@ function pointTestBlocks(name: string, { chalk }: Style): string[][] {
 function unknownName(registry: Registry, name: string): HarnessError {
   const ids = allPatterns(registry).map(({ pattern }) => pattern.id);
   const ofTarget = ids.filter((id) => id.startsWith(`${name}/`));
-  const names = [...ids, ...kinds.flatMap((kind) => Object.keys(registry[kind]))];
+  const names = [...ids, ...Object.keys(guarantees), ...kinds.flatMap((kind) => Object.keys(registry[kind]))];
   return new HarnessError({
     code: 'no-match',
-    message: `There is no pattern, nemesis, workload or checker \`${name}\`.`,
+    message: `There is no pattern, nemesis, workload, checker or anomaly \`${name}\`.`,
     hint:
       ofTarget.length > 0
         ? `It is a target with the patterns ${ofTarget.join(', ')}.`

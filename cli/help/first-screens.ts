@@ -23,7 +23,7 @@ Commands:
   record   Create a config file from the requests to your application
   check    Check history files for consistency violations
   list     List targets, patterns, workloads, nemeses, checkers and presets
-  explain  Describe a pattern, nemesis, workload or checker
+  explain  Describe a pattern, nemesis, workload, checker or anomaly
   doctor   Check which features and faults work on this machine
 
 All commands: pitchpole --help --all    Options: pitchpole <command> --help

@@ -183,12 +183,16 @@ export const infoCommands: Commands = {
     load: async () => (await import('../commands/list.ts')).list,
   },
   explain: {
-    summary: 'Describe a pattern, nemesis, workload or checker',
+    summary: 'Describe a pattern, nemesis, workload, checker or anomaly',
     details:
       'For a pattern, shows what it tests and the commands that run it. For the others, shows their options and an example.',
     argument: ['<name>', 'A name from `pitchpole list`'],
     options: [config],
-    examples: ['pitchpole explain consensus/split-brain', 'pitchpole explain partition', 'pitchpole explain register'],
+    examples: [
+      'pitchpole explain consensus/split-brain',
+      'pitchpole explain partition',
+      'pitchpole explain lost-write',
+    ],
     load: async () => (await import('../commands/explain.ts')).explain,
   },
   doctor: {

@@ -8,7 +8,7 @@ const history = {
   endedAt: 9e9,
   faults: [],
   operations: [{ index: 0, calledAt: 2e9, completion: { type: 'fail' } }],
-  events: [{ kind: 'note', name: stepNote, at: 1e9, data: 'n1 is killed.' }],
+  events: [{ kind: 'note', name: stepNote, at: 1e9, data: { text: 'n1 is killed.' } }],
 } as unknown as History;
 
 const timeOf = (flag: string | undefined, name?: string): number =>

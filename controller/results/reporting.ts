@@ -6,7 +6,6 @@ import { encodeFinding, encodeSuite } from '../../harness/core/codec/results.ts'
 import type { SuiteResult } from '../../harness/core/model/finding.ts';
 import { mapRuns } from '../../harness/core/test/map-runs.ts';
 import { readMutations } from '../../harness/histories/mutations.ts';
-import { doneByOthers } from '../../harness/suite/shard.ts';
 import { annotations, markdownSummary } from '../../reports/github.ts';
 import { findingBlame, findingReplay, findingSentence, pageName, pageOf } from '../../reports/model.ts';
 import { codeOf, lcovOf } from '../../reports/reached-code.ts';
@@ -28,9 +27,7 @@ export type JsonOf = (suite: SuiteResult, paths: readonly string[]) => unknown;
 
 /** A shard's result lists every pattern, because `merge` needs them. Its reports show only the patterns that it had a part in. */
 export const withoutOtherShards = (suite: SuiteResult): SuiteResult =>
-  suite.shard === undefined
-    ? suite
-    : { ...suite, findings: suite.findings.filter(({ skipped }) => skipped !== doneByOthers) };
+  suite.shard === undefined ? suite : { ...suite, findings: suite.findings.filter(({ isElsewhere }) => !isElsewhere) };
 
 const forShard = (reporter: Reporter): Reporter => ({
   ...reporter,

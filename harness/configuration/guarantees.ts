@@ -1,7 +1,9 @@
 /** Builds the table of guarantees from the findings of the probes. */
+
 import type { Probe } from '../core/model/configuration.ts';
 import { type Guarantee, type GuaranteeResult, guarantees } from '../core/model/configuration-report.ts';
 import type { Finding, TestResult } from '../core/model/finding.ts';
+import { whyInconclusive } from '../core/model/finding.ts';
 import type { Configured } from './configure.ts';
 import { figureOf } from './figures.ts';
 
@@ -27,7 +29,7 @@ function outcomeOf(guarantee: Guarantee, probe: Probe, { outcome, failure, becau
   const figure = own === undefined ? run && figureOf(guarantee, run) : { text: own };
   const inconclusive = (result: string): Outcome => ({ outcome: 'inconclusive', result });
   if (run === undefined || (outcome !== 'PASS' && failure !== 'violation')) {
-    return inconclusive(because.replace(/^inconclusive on [^:]*: /, ''));
+    return inconclusive(outcome === 'INCONCLUSIVE' && run?.valid === 'unknown' ? whyInconclusive(run) : because);
   }
   if (guarantee === 'recovery') {
     if (figure === undefined) return inconclusive('requests did not succeed steadily again before the run ended');

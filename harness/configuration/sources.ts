@@ -190,11 +190,11 @@ function assign(sources: readonly [Source, ...Source[]], syntax: Syntax, name: s
     return edits.map(({ file, line, start, end, text: to }) => ({ file, line, from: text.slice(start, end), to }));
   });
   if (replaced.length > 0)
-    return replaced.filter(({ from, to }) => from !== to).map((change) => ({ ...change, because }));
+    return replaced.filter(({ from, to }) => from !== to).map((change) => ({ ...change, because, isAsked: true }));
   const [main] = sources;
   rewrite(main, withSetting(main.text, syntax, name, value));
   if (main.settings.some((setting) => isSame(setting.name, name))) {
-    return [{ file: main.name, to: syntax.format(name, value), because }];
+    return [{ file: main.name, to: syntax.format(name, value), because, isAsked: true }];
   }
   throw badFile(`${because} cannot be added to \`${main.name}\`.`, 'Check the name, or write the setting in a file.');
 }

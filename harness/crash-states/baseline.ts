@@ -44,7 +44,7 @@ export class Baseline {
         break;
       }
       if (this.hasNewFinding()) return;
-      const reason = large.failure.anomaly.because.replace(/^No recovery: |\.$/g, '');
+      const reason = large.failure.problem ?? large.failure.anomaly.name;
       this.notes.push(`Note: the store did not take a value of ${counted(size, 'byte')}: ${reason}`);
     }
     if (this.notes.length > 0) this.notes.push(`Only values of up to about ${counted(run.maxSize, 'byte')} were tried`);

@@ -34,6 +34,8 @@ export interface Failure {
   readonly anomaly: Anomaly;
   /** `wrong`: a rule is broken. Otherwise the store does not work. */
   readonly kind: 'wrong' | 'exited' | 'timed-out';
+  /** If the store does not work: what it did, as a clause. */
+  readonly problem?: string;
   /** A known failure names this wrong answer, and the history has no other. */
   readonly mayBeKnown?: boolean;
   /**
@@ -272,6 +274,7 @@ export class Session {
       .map(({ index }) => index);
     return new Ended({
       kind,
+      problem: what,
       anomaly: { name: 'no-recovery', because: `No recovery: ${what}.`, operations, at: this.now() },
     });
   }

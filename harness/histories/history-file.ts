@@ -16,6 +16,7 @@ import { forEachLine } from './json-lines.ts';
 import { excerpt, problemOf } from './line-schema.ts';
 import { createSharing, type Share } from './sharing.ts';
 import type { Text } from './text.ts';
+import { upgradeHistory } from './upgrade/history.ts';
 
 export interface ReadHistory {
   readonly history: History;
@@ -83,7 +84,7 @@ export function parseHistory(text: Text, file: string, inspect?: (raw: string, l
   // A fault is written when its injection completes, so faults may be out of order. None may be missing.
   const hole = Array.from<Fault | undefined>(history.faults).indexOf(undefined);
   if (hole >= 0) throw refusal(file, number, `fault ${hole} is missing, although a later one is present`);
-  return { history, ...defined({ torn }) };
+  return { history: upgradeHistory(history), ...defined({ torn }) };
 }
 
 function parseHeader(raw: string, file: string): HistoryHeader {

@@ -54,6 +54,7 @@ const evidence = listOf(
     nothingToDo: optional(oneOf(true)),
     affected: optional(count),
     torn: optional(oneOf(true)),
+    isUnstaged: optional(oneOf(true)),
   }),
 );
 
@@ -164,6 +165,9 @@ const schemas: Readonly<Record<HistoryLine['t'], LineSchema>> = {
     confirmedAt: optional(time),
     struck: evidence,
     skipped: optional(string),
+    lacked: optional(oneOf('leader', 'role')),
+    sides: optional(listOf(listOf(string))),
+    link: optional(object({ from: string, to: string, isOneWay: boolean })),
   }),
   heal: object({ id: count, until: time, healed: evidence }),
   observe: object({

@@ -37,6 +37,7 @@ import {
   writeHistory,
 } from './history-file.ts';
 import { suiteSchema } from './result-schema.ts';
+import { upgradeResult } from './upgrade/result.ts';
 
 export { parseHistory };
 
@@ -283,7 +284,7 @@ export function readSuite(folder: string, wanted: 'histories' | 'findings' = 'hi
       hint: 'Run the patterns again.',
     });
   }
-  const suite = decodeSuite(value as stored.SuiteResult);
+  const suite = upgradeResult(decodeSuite(value as stored.SuiteResult));
   return wanted === 'findings' ? suite : withHistories(suite, folder);
 }
 

@@ -9,7 +9,7 @@ import type { ActiveFault, Capability, Cluster, FaultContext, Heal, Nemesis } fr
 import type { Load, LoadAbility } from '../core/faults/load.ts';
 import type { Recorder } from '../core/history/history.ts';
 import { exitGracePeriod, fatalNeeds, isReversible } from '../core/measure/deaths.ts';
-import type { Evidence, Fault, Nanos, NodeId, ScheduledFault } from '../core/model/types.ts';
+import type { Evidence, Fault, FaultShape, Nanos, NodeId, ScheduledFault } from '../core/model/types.ts';
 import { defined } from '../core/util/defined.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import type { Random } from '../core/util/random.ts';
@@ -164,6 +164,8 @@ async function injectAndHeal(
   let from: Nanos | undefined;
   let confirmedAt: Nanos | undefined;
   let skipped: string | undefined;
+  let lacked: Fault['lacked'];
+  let shape: FaultShape | undefined;
   let trap: Fault['trap'];
   let id: number | undefined;
 
@@ -186,7 +188,9 @@ async function injectAndHeal(
     random: random.split(`nemesis:${number}`),
     over: course.over,
     isLoadOver: course.isLoadOver,
-    record(nodes, what) {
+    record(nodes, what, given) {
+      // A fault that changes its shape has no single one.
+      shape = targets.what.length === 0 ? given : undefined;
       from ??= cluster.now();
       targets.nodes.push(...nodes.filter((node) => !targets.nodes.includes(node)));
       targets.what.push(what);
@@ -217,8 +221,8 @@ async function injectAndHeal(
       unhealed.add(active);
       return active;
     },
-    skip(reason) {
-      skipped ??= reason;
+    skip(reason, lack) {
+      if (skipped === undefined) [skipped, lacked] = [reason, lack];
     },
   };
 
@@ -246,10 +250,11 @@ async function injectAndHeal(
     options,
     nodes: targets.nodes,
     what: targets.what.join('; '),
+    ...shape,
     ...(mayKill.length === 0 ? {} : { mayKill }),
     from: from ?? startedAt,
     struck: [...injected],
-    ...defined({ skipped, trap, confirmedAt }),
+    ...defined({ skipped, lacked: skipped === undefined || idle ? undefined : lacked, trap, confirmedAt }),
   });
   if (skipped !== undefined) {
     for (const active of [...unhealed].reverse()) await active.heal();

@@ -32,6 +32,8 @@ export interface Interpreted {
   readonly history: History;
   /** Reasons why the run is inconclusive although it finished. */
   readonly inconclusiveReasons: readonly string[];
+  /** See `RunResult`. */
+  readonly doubtsOfHost?: number;
   readonly interrupted: boolean;
   /** When the load was stopped early because a violation was found. */
   readonly stoppedAt?: Nanos;
@@ -93,7 +95,8 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
   const { world, recorder, signal, random, concurrency, shape, open } = options;
   const { cluster } = world;
   const start = world.now();
-  const doubts: string[] = [];
+  const doubts: Doubt[] = [];
+  const doubt = (reason: string, isOfHost = false): void => void doubts.push({ reason, isOfHost });
   let phase: 'main' | 'liveness' | 'healing' | 'final' = 'main';
   let finished = false;
   let interrupted = false;
@@ -137,7 +140,7 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
     );
   };
   const recover = (inconclusiveReason?: string): void => {
-    if (inconclusiveReason !== undefined) doubts.push(inconclusiveReason);
+    if (inconclusiveReason !== undefined) doubt(inconclusiveReason);
     if (options.recovery === undefined) {
       finish();
       return;
@@ -146,7 +149,7 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
     const controls = controlsOf({ ...parts, nemeses: [], phase: 'final', isOver: () => finished });
     playRecovery(options.recovery, controls).then((outcome) => {
       hasGivenUp ||= outcome.result !== 'recovered';
-      if (outcome.result === 'unknown') doubts.push(`no proof of recovery: ${outcome.because}`);
+      if (outcome.result === 'unknown') doubt(`no proof of recovery: ${outcome.because}`, outcome.mayBeStall);
       at(world.now(), finish);
     }, threw);
   };
@@ -165,7 +168,7 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
   // The world checks for completion only after an action, so an abort must be scheduled as one.
   const abort = (): void => {
     interrupted ||= finished;
-    doubts.push(`interrupted after ${((world.now() - start) / 1e9).toFixed(1)} s`);
+    doubt(`interrupted after ${((world.now() - start) / 1e9).toFixed(1)} s`);
     at(world.now(), interrupt);
   };
 
@@ -198,7 +201,7 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
     playInSequence({ ...sequence, stopLoad: () => pool.stop(), injector: faultInjector }).then((problem) => {
       // In real time, only a service is given `recoverWithin` a second time, to tell a slow one from a broken one.
       hasGivenUp = problem !== undefined && world.kind !== 'sim' && options.recovery === undefined;
-      if (problem !== undefined) doubts.push(problem);
+      if (problem !== undefined) doubt(problem);
       at(world.now(), problem === undefined ? endMainPhase : endLoad);
     }, threw);
   }
@@ -218,9 +221,10 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
     if (signal?.aborted === true) abort();
     await world.run(() => finished);
     const saturation = pool.saturation();
-    if (saturation !== undefined) doubts.push(saturation);
+    if (saturation !== undefined) doubt(saturation);
     if (!interrupted && !isAbandoned && !hasGivenUp && stoppedAt === undefined && failure === undefined) {
-      await options.afterFinalReads?.({ pool, isAborted: () => interrupted, doubt: (reason) => doubts.push(reason) });
+      const doubtHost = (reason: string): void => doubt(reason, true);
+      await options.afterFinalReads?.({ pool, isAborted: () => interrupted, doubtHost });
     }
   } finally {
     signal?.removeEventListener('abort', abort);
@@ -229,8 +233,23 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
   }
   if (failure !== undefined) throw failure.error;
   const history = recorder.end(world.now());
-  const inconclusiveReasons = [...faultInjector.doubts, ...doubts];
-  return { history, inconclusiveReasons, interrupted, isExhausted, ...defined({ stoppedAt }) };
+  return { history, ...reasonsOf(faultInjector, doubts), interrupted, isExhausted, ...defined({ stoppedAt }) };
+}
+
+interface Doubt {
+  readonly reason: string;
+  /** A busy host or its engine could explain it. */
+  readonly isOfHost: boolean;
+}
+
+function reasonsOf(
+  injector: FaultInjector,
+  doubts: readonly Doubt[],
+): Pick<Interpreted, 'inconclusiveReasons' | 'doubtsOfHost'> {
+  return {
+    inconclusiveReasons: [...injector.doubts, ...doubts.map(({ reason }) => reason)],
+    doubtsOfHost: doubts.filter(({ isOfHost }) => isOfHost).length,
+  };
 }
 
 /** Replaces all active faults with the one of the liveness phase. */

@@ -1,6 +1,7 @@
 /** The hooks of a service's tests under load: what an operator does meanwhile, such as a compaction. Each call is a fault. */
 
 import { formatCount, formatDuration } from '../core/measure/format.ts';
+import { outcomeOfHook } from '../core/measure/hooks.ts';
 import { injectedFaults } from '../core/measure/phases.ts';
 import { milliseconds, seconds } from '../core/model/define.ts';
 import { type HookOutcome, hookFault, hookOutcomeNote } from '../core/model/steps.ts';
@@ -113,7 +114,7 @@ export const hooksWorked: Checker = {
       const { length } = outcomes.filter((outcome) => outcome.action === action && outcome.type === 'ok');
       if (length === 0) {
         // The other calls may have met a node that was down.
-        const telling = own.find(({ what }) => /\bHTTP \d/.test(what)) ?? own[0];
+        const telling = own.find((call) => outcomeOfHook(history, call)?.isUnanswered === undefined) ?? own[0];
         return unknown('hooks', `\`${action}\` never succeeded (${telling?.what}): check its request`);
       }
       summaries.push(`\`${action}\`: ${formatCount(length)} of ${formatCount(own.length)} calls succeeded.`);

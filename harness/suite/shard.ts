@@ -4,9 +4,6 @@
  */
 import type { Shard } from '../core/model/finding.ts';
 
-/** The skip reason of a pattern that this shard has no part in. `merge` recognizes it in stored results. */
-export const doneByOthers = 'other shards run it';
-
 /** This shard's part of one test. */
 export interface Share {
   /** This shard runs the buggy variant and records the runs for the report. */

@@ -22,7 +22,7 @@ import { withoutFiles } from './results/runs.ts';
 import { resultOf, type TestRuns } from './results/test-result.ts';
 import { coverageOf } from './search/coverage.ts';
 import { sampleOf, seedsOfSample } from './search/matrix-sample.ts';
-import { createShares, doneByOthers, onEveryShard } from './shard.ts';
+import { createShares, onEveryShard } from './shard.ts';
 
 /** @throws HarnessError if the world is not available. An error in a pattern is reported in its finding. */
 export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
@@ -75,7 +75,7 @@ export async function runSuite(options: SuiteOptions): Promise<SuiteResult> {
     if (suitePattern.unavailable !== undefined) return [];
     const local = planned.filter(({ share }) => share.isHome || share.from < share.to);
     if (local.length === 0 && planned.length > 0)
-      findings.set(pattern, skippedFinding(suitePattern, world, doneByOthers));
+      findings.set(pattern, { ...skippedFinding(suitePattern, world, 'other shards run it'), isElsewhere: true });
     for (const { test } of planned.filter((other) => !local.includes(other))) {
       elsewhere.push(progressKey(pattern.id, test.name));
     }

@@ -32,7 +32,8 @@ export const upgrade = defineNemesis({
     const plan = upgradePlan(options, current, cluster.roles);
     if (plan === undefined || plan.size === 0) {
       const noImage = 'the `image` option is required, for example {"image": "store:2.0"}';
-      context.skip(plan === undefined ? noImage : `no node has the role ${JSON.stringify(options.role)}`);
+      if (plan === undefined) context.skip(noImage);
+      else context.skip(`no node has the role ${JSON.stringify(options.role)}`, 'role');
       return undefined;
     }
     const nodes = context.random.shuffle(cluster.nodes.filter((node) => plan.has(node)));

@@ -100,7 +100,8 @@ export async function selectLink(
   for (const { nodes, peers } of flows) {
     for (const to of peers) grudge.set(to, [...new Set([...(grudge.get(to) ?? []), ...nodes])]);
   }
-  const label = { both: `${caller} ↔ ${callee}`, requests: `${caller} → ${callee}`, replies: `${callee} → ${caller}` };
+  const [from, to] = direction === 'replies' ? [callee, caller] : [caller, callee];
+  const link = { from, to, isOneWay: direction !== 'both' };
   // For mechanisms the simulator does not count the traffic of every fault, because that would change stored histories.
   const inject = usesTcp(cluster) ? cluster.inject : countingTraffic(cluster);
   const affected = cluster.nodes.filter((node) => callers.includes(node) || callees.includes(node));
@@ -110,7 +111,7 @@ export async function selectLink(
     flows,
     grudge,
     markIdle,
-    record: (effect) => context.record(affected, `${label[direction]}: ${effect}`),
+    record: (effect) => context.record(affected, `${from} ${link.isOneWay ? '→' : '↔'} ${to}: ${effect}`, { link }),
     async inflict(fault) {
       const watched = async (active: ActiveFault): Promise<ActiveFault> => ({
         ...active,

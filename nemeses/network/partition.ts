@@ -16,10 +16,12 @@
  * @example
  * { nemesis: 'partition', first: '1s', lasts: '2s', options: { between: ['api', 'db'], direction: 'replies' } }
  */
+
 import type { FaultContext, Grudge } from '../../harness/core/faults/cluster.ts';
 import { replicasOf } from '../../harness/core/faults/topology.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
-import type { JsonObject, NodeId } from '../../harness/core/model/types.ts';
+import type { FaultShape, JsonObject, NodeId } from '../../harness/core/model/types.ts';
+import { defined } from '../../harness/core/util/defined.ts';
 import { choiceOption, numberOption, refuse } from '../options.ts';
 import { candidates, findPrimary, inOrder, skipUnknownRole, validateNode } from '../select-nodes.ts';
 import { readBetween, selectLink, validateLink } from './between.ts';
@@ -28,7 +30,7 @@ import { bridge, deaf, halves, majoritiesRing, mute, separate } from './grudge.t
 const shapes = ['halves', 'isolate-primary', 'isolate-random', 'majorities-ring', 'bridge', 'one-way'] as const;
 
 /** A partition: the affected nodes, its description and the packets to drop. */
-interface Cut {
+interface Cut extends Pick<FaultShape, 'sides'> {
   readonly nodes: readonly NodeId[];
   readonly what: string;
   readonly grudge: Grudge;
@@ -64,7 +66,7 @@ export const partition = defineNemesis({
     const shape = wanted === 'random' ? context.random.pick(shapesFor(nodes.length)) : wanted;
     const cut = await (options.side === undefined ? builders[shape] : givenSide)(context, nodes, options);
     if (cut === undefined) return undefined;
-    context.record(cut.nodes, cut.what);
+    context.record(cut.nodes, cut.what, defined({ sides: cut.sides }));
     await context.inflict(context.cluster.inject({ kind: 'cut', grudge: cut.grudge }));
     return undefined;
   },
@@ -145,6 +147,7 @@ function isolate(context: FaultContext, node: NodeId, nodes: readonly NodeId[], 
 const split = (nodes: readonly NodeId[], groups: readonly (readonly NodeId[])[]): Cut => ({
   nodes,
   what: groups.map((group) => braced(nodes, group)).join(' | '),
+  sides: groups.map((group) => inOrder(nodes, group)),
   grudge: separate(groups),
 });
 

@@ -8,7 +8,14 @@ import { injectedFaults } from '../../harness/core/measure/phases.ts';
 import type { Finding, TestResult } from '../../harness/core/model/finding.ts';
 import { hookFault } from '../../harness/core/model/steps.ts';
 import type { History, Nanos } from '../../harness/core/model/types.ts';
-import { addCoverage, type SearchCoverage, searchCoverageOf } from '../../harness/core/search/coverage.ts';
+import { labelledCounts } from '../../harness/core/search/count-labels.ts';
+import {
+  addCoverage,
+  type Counts,
+  type SearchCounts,
+  type SearchCoverage,
+  searchCoverageOf,
+} from '../../harness/core/search/coverage.ts';
 import type { ProgramCode } from '../../harness/core/search/reached-code.ts';
 import { type GrowthSample, noTrials } from '../../harness/core/search/trials.ts';
 import { coverageOfAssertions } from '../../harness/core/self-checks/verdicts.ts';
@@ -50,8 +57,8 @@ export function coveragePage(finding: Finding, result: TestResult): CoveragePage
   const { search, shown, tried } = result;
   const history = shown?.history;
   const { counts, sites = {}, remarks } = search?.coverage ?? coverageOfRun(history);
-  const { operations = {}, seen = {}, 'crash sites': ofSites = {}, ...others } = counts;
-  const { succeeded = 0, 'did not': failed = 0 } = operations;
+  const { operations = {}, seen: _seen, effects: _effects, crashSites: _crashSites, ...others } = counts;
+  const { succeeded = 0, failed = 0 } = operations;
   const length = search?.simulated ?? history?.endedAt ?? 0;
   const subject = search ? 'the search' : `the run${tried > 1 ? ` with seed ${seedText(shown?.seed ?? 0)}` : ''}`;
   const shards = search?.growth?.length ?? 0;
@@ -62,7 +69,7 @@ export function coveragePage(finding: Finding, result: TestResult): CoveragePage
       ['real time', durationText((search ?? shown ?? finding).milliseconds * 1e6)],
       [finding.world === 'sim' ? 'simulated time' : 'time of the histories', roundedText(length)],
       [`of ${plural(succeeded + failed, 'operation')} succeeded`, formatCount(succeeded)],
-      ...Object.entries(seen).map(([name, count]) => [name, formatCount(count)] as const),
+      ...labelledCounts(counts, ['seen', 'effects']).map(({ label, count }) => [label, formatCount(count)] as const),
     ],
     clock: search
       ? `Over real time${shards > 1 ? `, with a line for each of ${shards} shards` : ''}.`
@@ -70,10 +77,13 @@ export function coveragePage(finding: Finding, result: TestResult): CoveragePage
     plots: plots.filter(({ curves }) =>
       curves.some((curve) => curve.length > 2 && curve.some(([, count]) => count > 0)),
     ),
-    tables: Object.entries(others)
-      .map(([title, items]) => tableOf(title, Object.entries(items)))
-      .filter(({ rows }) => rows.length > 0),
-    sites: { summary: siteSummary(ofSites, search !== undefined, sites), tables: siteTables(sites) },
+    tables: groupsOf(labelledCounts(others), ({ title }) => title).map((same) =>
+      tableOf(
+        same[0].title,
+        same.map(({ label, count }) => [label, count]),
+      ),
+    ),
+    sites: { summary: siteSummary(counts, search !== undefined, sites), tables: siteTables(sites) },
     code: codeOf(finding),
     remarks: [...checksOf(result), ...remarks.map(sentence)],
   };
@@ -87,18 +97,13 @@ const coverageOfRun = (history: History | undefined): SearchCoverage =>
 const roundedText = (length: Nanos): string =>
   length < 3600e9 ? durationText(length) : formatLongDuration(Math.round(length / 60e9) * 60e9);
 
-/** The items are written to follow a count, as in "3 of single faults". */
 const tableOf = (title: string, rows: CountTable['rows']): CountTable => ({
   title: sentence(title).slice(0, -1),
-  rows: rows
-    .map(([name, count]) => [name.replace(/^of /, '').replace(/^that /, '… that '), count] as const)
-    .sort((a, b) => Number(a[0].startsWith('…')) - Number(b[0].startsWith('…')) || b[1] - a[1]),
+  rows: rows.toSorted((a, b) => b[1] - a[1]),
 });
 
-type Counts = SearchCoverage['counts'][string];
-
-function siteSummary(totals: Counts, isSum: boolean, sites: Counts): string {
-  const parts = Object.entries(totals).map(([name, count]) => `${formatCount(count)} ${name}`);
+function siteSummary(counts: SearchCounts, isSum: boolean, sites: Counts): string {
+  const parts = labelledCounts(counts, ['crashSites']).map(({ label, count }) => `${formatCount(count)} ${label}`);
   if (parts.length === 0) return '';
   const tables =
     Object.keys(sites).length > 0 ? ' The tables say how often each was waited for, whether or not it came.' : '';

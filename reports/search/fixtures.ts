@@ -30,8 +30,8 @@ const note = (seconds: number, name: string, data: NonNullable<NodeEvent['data']
 const round = { kind: 'mixed faults', stream: 1, rate: 25, steps: [], ending: 'read' };
 const notes = [
   note(3, episodeNote, { number: 1, kind: round.kind, overlaps: true, round }),
-  note(3.5, stepNote, `Now ${markup} is called at n2.`),
-  note(4, stepNote, 'Now the leader n1 is cut off.'),
+  note(3.5, stepNote, { text: `Now ${markup} is called at n2.` }),
+  note(4, stepNote, { text: 'Now the leader n1 is cut off.' }),
 ];
 
 /** Writes its trace into the folder. @param length multiplies its operations and lines of log */
@@ -106,12 +106,12 @@ export function searchFinding(trials: number, runs: readonly RunResult[] = []): 
     needs: { successes: 100, fault: false },
     coverage: {
       counts: {
-        rounds: { 'of mixed faults': trials },
+        rounds: { 'mixed faults': trials },
         moves: { leave: 2 * trials, hold: 0 },
-        'crash sites': { tried: trials, seen: 3 * trials },
-        'trials that reached an assertion': { [markup]: trials },
+        crashSites: { tried: trials, seen: 3 * trials },
+        assertions: { [markup]: trials },
       },
-      goals: { 'no round of delayed messages (search for longer)': false },
+      goals: [{ id: 'move hold', lack: 'no round of delayed messages (search for longer)', seen: 0 }],
       remarks: [],
       sites: { [JSON.stringify(['under load', `sync of ${script}`])]: trials },
     },

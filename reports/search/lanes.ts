@@ -1,6 +1,7 @@
 /** The lanes of a failure's timeline: each node's roles, the faults on it, and its operations of the evidence. */
 
 import { truncate } from '../../harness/core/measure/format.ts';
+import { outcomeOfHook } from '../../harness/core/measure/hooks.ts';
 import { type Interval, injectedFaults } from '../../harness/core/measure/phases.ts';
 import { hookFault } from '../../harness/core/model/steps.ts';
 import type { Fault, History, Nanos, NodeId, Observation } from '../../harness/core/model/types.ts';
@@ -72,15 +73,21 @@ const absencesIn = ({ spans }: NodeLane): Bar[] =>
     kind === 'down' || kind === 'paused' ? { kind, from, to, label: label.replace(/^power-/, 'power ') } : [],
   );
 
-const faultBar = (fault: Fault, { endedAt }: History): Bar => ({
+const faultBar = (fault: Fault, history: History): Bar => ({
   kind: fault.nemesis === hookFault ? 'hook' : 'fault',
   from: fault.from,
-  to: fault.until ?? endedAt,
-  label: fault.nemesis === hookFault ? hookLabel(fault) : faultText(fault),
+  to: fault.until ?? history.endedAt,
+  label: fault.nemesis === hookFault ? hookLabel(fault, history) : faultText(fault),
 });
 
-/** Shortens `snapshot at n2; refused: HTTP 503` to `snapshot; refused`. */
-const hookLabel = ({ what }: Fault): string => what.replace(/ at [^ ;]+(;[^:]*)?.*$/s, '$1');
+const hookEndings = { ok: '', fail: '; refused', info: '; outcome unknown' };
+
+/** Such as `snapshot; refused`. */
+function hookLabel(call: Fault, history: History): string {
+  const { action, input = null } = call.options;
+  const { type = 'ok' } = outcomeOfHook(history, call) ?? {};
+  return `${action}${input === null ? '' : ` ${JSON.stringify(input)}`}${hookEndings[type]}`;
+}
 
 const operationBar = (entry: Entry): Bar => ({
   kind: entry.isWrong ? 'wrong' : (entry.outcome ?? 'info'),

@@ -86,7 +86,7 @@ export function searchPage(finding: Finding, suite: SuiteResult, folder?: string
   return {
     id: finding.pattern.id,
     status: displayStatus(finding),
-    summary: summaryOf(finding, result, cases),
+    summary: summaryOf(finding, result, cases, suite),
     replay: cases.length === 0 && search === undefined ? findingReplay(finding) : undefined,
     warnings: suite.warnings ?? [],
     cases,
@@ -105,7 +105,12 @@ export function searchPage(finding: Finding, suite: SuiteResult, folder?: string
   };
 }
 
-function summaryOf(finding: Finding, result: TestResult, cases: readonly Case[]): string | undefined {
+function summaryOf(
+  finding: Finding,
+  result: TestResult,
+  cases: readonly Case[],
+  suite: SuiteResult,
+): string | undefined {
   const { outcome, search, tried, because, inconclusive } = result;
   const runs = plural(tried, search === undefined ? 'run' : 'trial');
   if (outcome === 'PASS') return `No violation in ${runs}.`;
@@ -115,8 +120,7 @@ function summaryOf(finding: Finding, result: TestResult, cases: readonly Case[])
     return cases.length === 1 ? undefined : `${plural(failures, 'distinct failure')} in ${runs}${undecided}.`;
   }
   // The cases give the reasons.
-  const isExplained =
-    outcome === 'INCONCLUSIVE' && cases.some(({ sentence }) => because.includes(sentence.slice(1, -1)));
+  const isExplained = outcome === 'INCONCLUSIVE' && cases.length > failures && !suite.interrupted && !suite.missing;
   return isExplained ? `${formatCount(inconclusive)} of ${runs} had no verdict.` : sentence(because);
 }
 

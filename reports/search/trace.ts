@@ -6,9 +6,9 @@ import { type Interval, injectedFaults } from '../../harness/core/measure/phases
 import type { History, Nanos, NodeId, Operation } from '../../harness/core/model/types.ts';
 import type { Anomaly } from '../../harness/core/model/verdict.ts';
 import { type LeadUp, leadUpOf, startOfEvidence } from '../../harness/core/search/lead-up.ts';
+import { isOutage } from '../../harness/core/test/anomalies.ts';
 import type { NodeStacks } from '../../harness/core/trace/stacks.ts';
 import type { TracedRequest } from '../../harness/core/trace/trace.ts';
-import { isOutage } from '../outage.ts';
 import { durationText, sentence, visible } from '../text.ts';
 import { noTrace, type Stored } from '../trace/stored.ts';
 import { type Entry, entriesOf } from '../waterfall/entries.ts';
@@ -69,7 +69,7 @@ export function caseTrace(run: ToldRun): CaseTrace {
   const since = startOfEvidence(history, anomaly);
   const from = Math.min(leadUp.rounds[0]?.from ?? 0, evidence[0]?.from ?? since, since);
   const to = Math.max(leadUp.at, Math.min(history.endedAt, leadUp.at + Math.round(afterEnd * (leadUp.at - from))));
-  const outage = isOutage(anomaly) ? { from: since, to: leadUp.at, label: anomaly.name } : undefined;
+  const outage = isOutage(anomaly.name) ? { from: since, to: leadUp.at, label: anomaly.name } : undefined;
   const rows = [...rowsOf(leadUp), ...evidence.map((entry) => operationRow(entry, requests))].sort(
     (a, b) => a.at - b.at,
   );
@@ -104,7 +104,7 @@ const effectsOf = (history: History): CaseTrace['faults'] =>
 /** Whether the violation showed in this operation. No one request of an outage is wrong. */
 function showsIn({ operation, to, isWrong = false }: Entry, anomaly: Anomaly, at: Nanos): boolean {
   if (anomaly.counterexample !== undefined) return isWrong;
-  return !isOutage(anomaly) && to >= at && anomaly.operations.includes(operation?.index ?? -1);
+  return !isOutage(anomaly.name) && to >= at && anomaly.operations.includes(operation?.index ?? -1);
 }
 
 function endsOf(proof: readonly Entry[]): Entry[] {

@@ -97,7 +97,10 @@ export function doubtsOf({ valid, verdicts, doubts }: RunResult): string[] {
 }
 
 /** Why runs are inconclusive, unless a point has the same reason, and how to try more points. */
-export function pointRemarks(finding: Finding, { runs, points, notes }: NonNullable<TestResult['sweep']>): string[] {
+export function pointRemarks(
+  finding: Finding,
+  { runs, points, isOutOfTime }: NonNullable<TestResult['sweep']>,
+): string[] {
   const ofPoints = points.filter(({ outcome }) => outcome === 'INCONCLUSIVE').flatMap(({ because }) => because ?? []);
   const doubts = [...new Set(runs.flatMap(doubtsOf))].filter(
     (doubt) => !ofPoints.some((because) => doubt.endsWith(because)),
@@ -105,7 +108,7 @@ export function pointRemarks(finding: Finding, { runs, points, notes }: NonNulla
   const hasMore =
     finding.outcome === 'FAIL' &&
     runs.length === 1 &&
-    !notes.some((note) => note.startsWith('The time budget')) &&
+    !isOutOfTime &&
     // `crash-states` always goes on.
     points.some(({ outcome, states }) => outcome === 'SKIPPED' && states === undefined);
   return [...doubts, ...(hasMore ? ['Add --keep-going to try the remaining points after a failure.'] : [])].map(

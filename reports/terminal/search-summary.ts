@@ -1,10 +1,11 @@
 /** What the terminal says about the rounds of a search or a long run: a few lines, and with `--verbose` all counts. */
+
 import { formatCount } from '../../harness/core/measure/format.ts';
 import type { TestResult } from '../../harness/core/model/finding.ts';
-import { describeCounts, type SearchCoverage, searchCoverageOf } from '../../harness/core/search/coverage.ts';
+import { describeCounts } from '../../harness/core/search/count-labels.ts';
+import { type Heading, itemsUnder, type SearchCoverage, searchCoverageOf } from '../../harness/core/search/coverage.ts';
 import { describeStepCounts } from '../../harness/core/search/step-counts.ts';
 import { describeTrials, inconclusiveText } from '../../harness/core/search/trials.ts';
-import { assertionsHeading } from '../../harness/core/self-checks/verdicts.ts';
 import { leftOutBy } from '../../harness/core/test/concerns.ts';
 import { plural, sentence } from '../text.ts';
 
@@ -32,9 +33,10 @@ export function searchSummary(result: TestResult, isVerbose: boolean): string[] 
 }
 
 function totalsIn({ counts }: SearchCoverage): string {
-  const sumOf = (heading: string): number => Object.values(counts[heading] ?? {}).reduce((sum, one) => sum + one, 0);
-  const leaderChanges = counts.seen?.['leader changes'];
-  const sites = counts['crash sites']?.tried;
+  const sumOf = (heading: Heading): number =>
+    Object.values(itemsUnder(counts, heading)).reduce((sum, one) => sum + one, 0);
+  const leaderChanges = counts.seen?.leaderChanges;
+  const sites = counts.crashSites?.tried;
   return [
     plural(sumOf('rounds'), 'round'),
     plural(sumOf('moves'), 'move'),
@@ -44,7 +46,7 @@ function totalsIn({ counts }: SearchCoverage): string {
 }
 
 function assertionClauses({ counts }: SearchCoverage): string[] {
-  const names = Object.keys(counts[assertionsHeading] ?? {});
+  const names = Object.keys(counts.assertions ?? {});
   const more = names.length > maxAssertions ? `, and ${formatCount(names.length - maxAssertions)} more` : '';
   return names.length === 0 ? [] : [`assertions that were reached: ${names.slice(0, maxAssertions).join(', ')}${more}`];
 }

@@ -148,7 +148,7 @@ describe('the terminal', () => {
 
   it('lists skipped checks only with --verbose', () => {
     const finding = fixtureFinding();
-    const verdicts = [abstained('served', 'skipped: too short')];
+    const verdicts = [abstained('served', 'too short')];
     const { tests } = withTests(finding, ({ shown }) => ({ shown: { ...(shown as RunResult), verdicts } }));
     for (const verbose of [false, true]) {
       const { written, options } = screens();

@@ -100,7 +100,7 @@ const isRunOf = ({ target, files }: PrintedConfiguration, report: ConfigurationR
   report.target === target &&
   files.every((file) => report.files.some(({ sha256 }) => sha256.startsWith(file.sha256))) &&
   report.files.every(({ sha256 }) => files.some((file) => sha256.startsWith(file.sha256))) &&
-  !report.adaptations.some(({ because }) => because.startsWith('--set'));
+  !report.adaptations.some(({ isAsked }) => isAsked);
 
 const outcomes: Readonly<Record<StartResult['outcome'], string>> = {
   serves: 'starts and serves',

@@ -74,7 +74,7 @@ const programCrashes: Checker = {
   name: 'crashes',
   check: (history) =>
     history.faults.some(({ nemesis, skipped }) => nemesis === 'corrupt' && skipped === undefined)
-      ? abstained('crashes', 'skipped: a fault corrupted messages')
+      ? abstained('crashes', 'a fault corrupted messages')
       : crashes().check(history),
 };
 

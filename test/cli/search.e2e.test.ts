@@ -120,7 +120,7 @@ test('the command that is offered for checking a fix passes the fix without that
 test('with --nodes 5, the contract reads all five, in a worker and in a replay', () => {
   pitchpole('run kv/generated --search 1ms --seed 1 --nodes 5 --results five', { FIXED: '1' });
   const { search, fixed } = testIn('five') ?? {};
-  expect(search?.coverage.goals).toHaveProperty('no read reached n5');
+  expect(search?.coverage.goals).toContainEqual(expect.objectContaining({ id: 'read n5' }));
   expect(replayed(`five/${fixed?.file}`, { FIXED: '1' })).toBe(read(`five/${fixed?.file}`));
 });
 

@@ -79,9 +79,7 @@ it('passes the fixed log, the same way each time, and counts its sites', async (
 
 it('is partial if it has seen sites, but reached none', async () => {
   const { history } = await runOnce(configOf('none', seconds(1), '/state'));
-  expect(searchCoverageOf(history)?.goals).toMatchObject({
-    'no crash site came while it was waited for (search for longer)': false,
-  });
+  expect(searchCoverageOf(history)?.goals).toContainEqual(expect.objectContaining({ id: 'crash site', seen: 0 }));
 });
 
 it('says so if no file in the data folder changes', async () => {

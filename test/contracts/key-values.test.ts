@@ -52,5 +52,5 @@ it('compacts a store that survives nothing under load', async () => {
     const trials = await trialsOf('none', 'nothing', 1, seed);
     hooks = trials.flatMap(({ history }) => Object.keys(searchCoverageOf(history)?.counts.hooks ?? {}));
   }
-  expect(hooks).toContain('`compact`');
+  expect(hooks).toContain('compact');
 });

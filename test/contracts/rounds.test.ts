@@ -44,7 +44,7 @@ const roundOf = (ending: Ending, ...steps: [Trigger, Role, Move][]): Round => ({
 const play = (round: Round, functions = {}, hooks = {}) =>
   run({ isTrial: true, rounds: [round] }, functions, undefined, hooks);
 const sentencesOf = ({ history }: FullRunResult) =>
-  history.events.filter(({ name }) => name === stepNote).map(({ data }) => data);
+  history.events.filter(({ name }) => name === stepNote).map(({ data }) => Object(data).text);
 const swap: Move = { do: 'leave', by: 'partition', othersReturn: true };
 const served: Trigger = { on: 'acknowledgement' };
 
@@ -124,7 +124,7 @@ describe('written steps', () => {
   it('make the move although the trigger does not come, and count that', async () => {
     const { history } = await play(roundOf('read', [{ on: 'message', nth: 1_000_000 }, 'any', swap]));
     expect(searchCoverageOf(history)?.counts).toMatchObject({
-      triggers: { 'that did not come': 1 },
+      triggers: { missed: 1 },
       moves: { leave: 1 },
     });
   });
@@ -142,7 +142,9 @@ describe('written steps', () => {
       rate: 100,
       steps: leaderLost.steps.map((step) => ({ ...step, delayMs: 2000 })),
     });
-    expect([overlapping, single].map(({ verdicts }) => goalsIn(verdicts)[goal])).toEqual([false, true]);
+    expect(
+      [overlapping, single].map(({ verdicts }) => goalsIn(verdicts).find(({ lack }) => lack === goal)?.seen),
+    ).toEqual([0, 1]);
   });
 
   it('make each node lead without a hook for that', async () => {

@@ -60,9 +60,9 @@ describe('a group whose n1 always leads', () => {
   it('need not serve under a delay that is not promised, and the steps say so', async () => {
     const run = await play(groupWith([needsFastLinks]), slowLinks);
     expect([run.valid, run.exemptions]).toEqual(['valid', { 'unpromised-delay': 1 }]);
-    expect(run.history.events.filter(({ name }) => name === stepNote).map(({ data }) => data)).toContainEqual(
-      expect.stringContaining('the delay of 200 ms ends'),
-    );
+    expect(
+      run.history.events.filter(({ name }) => name === stepNote).map(({ data }) => Object(data).text),
+    ).toContainEqual(expect.stringContaining('the delay of 200 ms ends'));
   });
 
   it('must serve under a delay that is promised', async () => {

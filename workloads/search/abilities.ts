@@ -47,6 +47,8 @@ export interface Abilities {
   readonly damages: readonly Damage[];
   /** The hooks that a step may call at a replica, except those for membership. */
   readonly hooks: readonly string[];
+  /** How often each of those has succeeded in the earlier trials. */
+  readonly earlierCalls: Readonly<Record<string, number>>;
   /** The number of nodes that an upgrade has to reach. */
   readonly upgradedNodes: number;
   readonly toleratesRollback: boolean;
@@ -67,7 +69,7 @@ export function abilitiesOf(controls: StepControls, generation: Generation): Abi
   const upgradedNodes = nodesToUpgrade(controls, generation).length;
   const stoppedNodes = nodesToStop(controls, generation).length;
   const isReplicated = replicas !== undefined && can.has('cut');
-  const { header } = controls.soFar();
+  const { tried = {} } = controls.soFar().header.changed ?? {};
   const hasLeaders = replicas?.electsLeader === true && reportsLeaders(controls.soFar());
   const known: Omit<Abilities, 'moves' | 'unmetNeeds'> = {
     reactsWithinMs: generation.reactsWithin / 1e6,
@@ -88,11 +90,14 @@ export function abilitiesOf(controls: StepControls, generation: Generation): Abi
     crashes,
     damages,
     hooks,
+    earlierCalls: Object.fromEntries(
+      hooks.map((name) => [name, tried.hooks?.[generation.actionOfHook?.(name) ?? name] ?? 0]),
+    ),
     upgradedNodes,
     toleratesRollback: controls.cluster.redeployment?.toleratesRollback === true,
     stoppedNodes,
     wanted: wantedBy(controls, generation),
-    tried: header.changed?.tried ?? {},
+    tried,
   };
   const subject = { ...known, controls, generation };
   const unmetNeeds = new Map(moves.map(({ name, needs }) => [name, needs.filter((need) => !need.isMet(subject))]));

@@ -15,12 +15,8 @@ import { isOk } from '../../harness/core/measure/outcomes.ts';
 import { loadOperations } from '../../harness/core/measure/phases.ts';
 import { milliseconds, seconds } from '../../harness/core/model/define.ts';
 import { hookFault, untestedNote } from '../../harness/core/model/steps.ts';
-import {
-  coverageNote,
-  describeCoverage,
-  missedGoals,
-  type SearchCoverage,
-} from '../../harness/core/search/coverage.ts';
+import { describeCoverage } from '../../harness/core/search/count-labels.ts';
+import { coverageNote, missedGoals, type SearchCoverage } from '../../harness/core/search/coverage.ts';
 import type { Round } from '../../harness/core/search/round.ts';
 import { witnessNote } from '../../harness/core/test/witnesses.ts';
 import { abilitiesOf } from './abilities.ts';

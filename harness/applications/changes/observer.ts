@@ -39,6 +39,10 @@ export interface Observer extends Pick<Provider, 'mayOnlyRead'> {
   readonly account: readonly string[];
   /** What could not be observed, and why. */
   gaps(): readonly string[];
+  /** Whether there is a gap other than the rows that `TRUNCATE` has removed. */
+  hasLastingGap(): boolean;
+  /** The stores that could not be observed at all. */
+  readonly failed: ReadonlySet<string>;
   /** Takes an answer apart and masks its secrets, as `drain` does with rows. */
   readonly safe: DataMask;
   /** The changes since the last call. */
@@ -71,11 +75,11 @@ interface Observed {
 export async function observe(connection: Connection, mask: DataMask, sleep?: Controls['sleep']): Promise<Observer> {
   const { stack, stubs } = connection;
   const all: Observed[] = [];
-  const failures: string[] = [];
+  const failures = new Map<string, string>();
   for (const store of storesIn(stack?.containers ?? new Map())) {
     if (store.password) stack?.learnSecret(store.password);
     const observed = await observeStore(store, connection, sleep);
-    if (typeof observed === 'string') failures.push(`${store.node} (${observed})`);
+    if (typeof observed === 'string') failures.set(store.node, `${store.node} (${observed})`);
     else all.push(observed);
   }
   const closers = all.map(({ close }) => close);
@@ -111,6 +115,9 @@ export async function observe(connection: Connection, mask: DataMask, sleep?: Co
     }
     return opened;
   }
+  const lastingGaps = (): string[] => [...failures.values(), ...(stores().unseen ?? [])];
+  const truncations = (): string[] =>
+    (stores().truncated ?? []).map((table) => `the rows that \`TRUNCATE\` removed from \`${table}\``);
   const inTurn = createQueue();
   return {
     observed: new Set([...all.map(({ store }) => serviceOf(store.node)), ...(stubs?.hosts ?? [])]),
@@ -118,7 +125,9 @@ export async function observe(connection: Connection, mask: DataMask, sleep?: Co
       const changed = altered.length === 0 ? '' : `, with these changes to the run's copy: ${altered.join(', ')}`;
       return `Observed ${store.node} by ${method || 'nothing, as it has no tables'}${changed}.`;
     }),
-    gaps: () => [...failures, ...(stores().unseen ?? [])],
+    gaps: () => [...lastingGaps(), ...truncations()],
+    hasLastingGap: () => lastingGaps().length > 0,
+    failed: new Set(failures.keys()),
     drain: () => inTurn(drain),
     safe,
     sequences,
@@ -149,7 +158,7 @@ export async function observe(connection: Connection, mask: DataMask, sleep?: Co
         const answers = await Promise.all([...(parts?.values() ?? [])].map((part) => part.hasChangedFiles?.()));
         return answers.includes(true);
       }),
-    unrewound: () => [...failures, ...[...(parts?.values() ?? [])].flatMap((part) => part.unrewound())],
+    unrewound: () => [...failures.values(), ...[...(parts?.values() ?? [])].flatMap((part) => part.unrewound())],
     close() {
       for (const close of closers) close();
     },

@@ -89,9 +89,6 @@ export const observePostgres: Observe = async (store, address, opened) => {
   return Object.assign(joined(sources), { isBlocked, sequences });
 };
 
-/** The start of a gap that rewinding closes, because it keeps all rows. */
-export const truncatedRows = 'the rows that `TRUNCATE` removed from';
-
 export const blockedQuery = 'SELECT FROM pg_locks WHERE NOT granted LIMIT 1';
 
 /** Conditions on `pg_class c`. */
@@ -180,8 +177,10 @@ async function decoding(connection: DatabaseConnection, tables: readonly Table[]
     method: 'logical decoding',
     altered: ['wal_level=logical', 'REPLICA IDENTITY FULL and a publication for its tables'],
     get unseen() {
-      const names = new Set([...truncated].map((name) => roots.get(name) ?? name));
-      return [...gaps, ...[...names].map((name) => `${truncatedRows} \`${name}\``)];
+      return [...gaps];
+    },
+    get truncated() {
+      return [...new Set([...truncated].map((name) => roots.get(name) ?? name))];
     },
     async drain() {
       if (first.length > 0) return first.splice(0).flat();

@@ -20,6 +20,8 @@ export interface Source {
   readonly altered?: readonly string[];
   /** What it cannot see, such as "the table `events`, which has more than 20,000 rows". */
   readonly unseen?: readonly string[];
+  /** The tables from which `TRUNCATE` has removed rows. Those are unseen too, but a rewind brings them back. */
+  readonly truncated?: readonly string[];
   /** The columns that its catalog fills from a sequence. */
   readonly sequences?: readonly string[];
   /** The changes that were committed since the last call. The first call gives existing rows, as far as they are read. */
@@ -38,6 +40,9 @@ export const joined = (sources: readonly Source[]): Source => ({
   sequences: sources.flatMap(({ sequences = [] }) => sequences),
   get unseen() {
     return sources.flatMap(({ unseen = [] }) => unseen);
+  },
+  get truncated() {
+    return sources.flatMap(({ truncated = [] }) => truncated);
   },
   drain: async () => {
     // One after the other, because two sources may share a connection.

@@ -276,6 +276,7 @@ export class Ledger implements Supervisor {
       details,
       points: [...this.#results.values()].map(this.#asShown),
       ...(this.#hasUnplanned && { hasUnplanned: true }),
+      ...(this.#budgetNote !== undefined && { isOutOfTime: true }),
       ...(this.#options.list && { isListing: true }),
     };
   };

@@ -7,7 +7,18 @@
 
 import type { ContainerChangeName } from '../model/stack/container.ts';
 import type { Stubs } from '../model/stack/stub.ts';
-import type { Call, Evidence, History, Json, JsonObject, Nanos, NodeId, WorldKind } from '../model/types.ts';
+import type {
+  Call,
+  Evidence,
+  Fault,
+  FaultShape,
+  History,
+  Json,
+  JsonObject,
+  Nanos,
+  NodeId,
+  WorldKind,
+} from '../model/types.ts';
 import type { Random } from '../util/random.ts';
 import type { Activities } from './activity.ts';
 import type { ReachedSite, SiteWatch } from './crash-sites.ts';
@@ -281,14 +292,14 @@ export interface FaultContext {
   /** This fault's own random stream, derived from the seed. */
   readonly random: Random;
   /** Records the affected nodes and a short description in the history. Call it once the nodes are chosen. */
-  record(nodes: readonly NodeId[], what: string): void;
+  record(nodes: readonly NodeId[], what: string, shape?: FaultShape): void;
   /**
    * Records the evidence of an injected fault and heals it when the nemesis ends, last fault first. Returns the fault
    * so that it can be healed earlier.
    */
   inflict(active: Promise<ActiveFault>): Promise<ActiveFault>;
   /** Records the fault as skipped, with a reason such as "no leader found". */
-  skip(reason: string): void;
+  skip(reason: string, lacked?: Fault['lacked']): void;
   /** True once the fault's duration has elapsed or the run is interrupted. Loops must check it. */
   over(): boolean;
   /** True once the load has ended or the run is interrupted. A heal that waits for more work must check it. */

@@ -11,9 +11,6 @@ export function allOf(parts: readonly Evidence[], separator: string): Evidence {
   return acted.some(({ torn }) => torn) ? { ...whole, torn: true } : whole;
 }
 
-/** Starts the evidence of a fault with several steps that never got to its last. */
-export const notStaged = 'not staged: ';
-
 /** The evidence of a `stall`. Without a connection it has nothing to do. */
 export const stalledConnections = (nodes: readonly NodeId[], count: number): Evidence =>
   count === 0

@@ -1,6 +1,5 @@
 /** Finds what a run failed to test although it looks as if it had, and says what its faults did cover (`Scenario.checkCoverage`). */
 
-import { notStaged } from '../faults/evidence.ts';
 import type { Fault, History, NodeId } from '../model/types.ts';
 import { lastChangeOf } from './deaths.ts';
 import { refusingFollowers } from './followers.ts';
@@ -82,7 +81,7 @@ function missedLeader({ header, faults }: History): string[] {
   const aimed = faults.filter(({ options }) => options.target === 'primary' || options.shape === 'isolate-primary');
   const [first] = aimed;
   if (first === undefined || header.changed?.otherFaults === true) return [];
-  if (aimed.some(({ skipped }) => skipped !== 'no leader found')) return [];
+  if (aimed.some(({ lacked }) => lacked !== 'leader')) return [];
   return [`no fault reached the leader: ${first.nemesis} was skipped (${first.skipped}); check \`leads\``];
 }
 
@@ -94,15 +93,14 @@ function idleRules(history: History): string[] {
   // A rule that takes links in turn applies only to those that exist. Other rotating rules are recorded with their victim.
   const rules = new Set(header.schedule.filter(({ options }) => options.between !== 'next').map(ruleOf));
   const isLeaderMissed = missedLeader(history).length > 0;
-  const reasonOf = ({ nemesis, skipped, struck, healed }: Fault): string | undefined => {
-    const unstaged = healed.find(({ how }) => how.startsWith(notStaged));
+  const reasonOf = ({ nemesis, skipped, lacked, struck, healed }: Fault): string | undefined => {
+    const unstaged = healed.find(({ isUnstaged }) => isUnstaged);
     if (skipped === undefined) return unstaged && `${nemesis} was ${unstaged.how}`;
-    if (skipped.startsWith('no node has the role')) {
+    if (lacked === 'role') {
       return `${nemesis} was skipped (${skipped}); name a service, or select the leader with \`target: 'primary'\``;
     }
     // A preset names faults that not every system supports. A skip with evidence found its work done by another fault.
-    const isExplained =
-      header.changed?.otherFaults || struck.length > 0 || (isLeaderMissed && skipped === 'no leader found');
+    const isExplained = header.changed?.otherFaults || struck.length > 0 || (isLeaderMissed && lacked === 'leader');
     return isExplained ? undefined : `${nemesis} was skipped (${skipped})`;
   };
   const gaps = [...rules].flatMap((rule) => {
@@ -127,8 +125,7 @@ export function coverageOf(history: History): string | undefined {
 function reachOf(history: History): string | undefined {
   const kindsByVictim = new Map<string, Set<string>>();
   for (const fault of injectedFaults(history).filter((fault) => !isMiss(history, fault) && !isIdle(fault))) {
-    const kind =
-      fault.options.between !== undefined && !fault.what.includes('↔') ? `one-way ${fault.nemesis}` : fault.nemesis;
+    const kind = fault.link?.isOneWay ? `one-way ${fault.nemesis}` : fault.nemesis;
     for (const victim of victimsOf(fault))
       kindsByVictim.set(victim, (kindsByVictim.get(victim) ?? new Set()).add(kind));
   }
@@ -146,13 +143,7 @@ function isIdle({ healed }: Fault): boolean {
   return counts.length > 0 && counts.every((count) => count === 0);
 }
 
-function victimsOf(fault: Fault): readonly string[] {
-  const { options, nodes } = fault;
+function victimsOf({ options, nodes, link }: Fault): readonly string[] {
   if (options.target === 'primary' || options.shape === 'isolate-primary') return ['the leader'];
-  const link = linkOf(fault);
-  return link === undefined ? nodes : [link.toSorted().join(' ↔ ')];
+  return link === undefined ? nodes : [[link.from, link.to].sort().join(' ↔ ')];
 }
-
-/** The ends of the link that a fault with `between` hit. If it hit one direction, the sender comes first. */
-export const linkOf = ({ options, what }: Fault): readonly string[] | undefined =>
-  options.between === undefined ? undefined : /^(\S+) [↔→] (\S+):/.exec(what)?.slice(1);

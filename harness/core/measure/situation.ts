@@ -5,7 +5,7 @@ import { type Situation, situationNote, untestedNote } from '../model/steps.ts';
 import type { History } from '../model/types.ts';
 import { abstained, type Checker, measured, unknown, type Verdict, valid } from '../model/verdict.ts';
 import { type Concern, concernsOf, decide } from '../test/decide.ts';
-import { witnessOf } from '../test/witnesses.ts';
+import { type Witness, witnessOf } from '../test/witnesses.ts';
 
 const name = 'situation';
 
@@ -19,6 +19,8 @@ export interface Sought extends Concern {
   readonly goal?: string;
 }
 
+const asWitness = ({ because, goal = because, isSeen = false }: Sought): Witness => witnessOf(goal, isSeen);
+
 /** @param soughtIn finds what is missing from a history whose steps have claimed their situation */
 export const situationWith = (soughtIn: (history: History) => readonly Sought[]): Checker => ({
   name,
@@ -31,14 +33,14 @@ export const situationWith = (soughtIn: (history: History) => readonly Sought[])
     const isTrial = arose && history.header.changed?.isTrial === true && leftOut.length === 0;
     const all = arose ? soughtIn(history) : [];
     const isWitness = ({ kind }: Sought): boolean => kind === 'no-witness' || (isTrial && kind === 'no-evidence');
-    const witnesses = all.filter(isWitness).map((one) => witnessOf(one.goal ?? one.because, one.isSeen === true));
+    const witnesses = all.filter(isWitness).map(asWitness);
     const passed = (summary: string): Verdict => ({
       ...measured(valid(name, summary)),
       ...(witnesses.length > 0 && { witnesses }),
     });
     const sought = all.filter((one) => !isWitness(one));
     if (isTrial) {
-      const goals = Object.fromEntries(sought.map((one) => [one.goal ?? one.because, one.isSeen === true]));
+      const goals = sought.map(asWitness);
       return { ...passed(`${because}.`), details: { goals } };
     }
     const missing = sought.filter(({ isSeen }) => !isSeen);
@@ -58,5 +60,5 @@ export const whyNoSituation = (verdicts: readonly Verdict[]): string | undefined
   verdicts.find((verdict) => verdict.checker === name && verdict.valid === 'unknown')?.summary;
 
 /** Returns the evidence that a trial has looked for, as goals of its search. Another trial may show what this one lacks. */
-export const goalsIn = (verdicts: readonly Verdict[]): Readonly<Record<string, boolean>> =>
-  Object(verdicts.find(({ checker }) => checker === name)?.details).goals ?? {};
+export const goalsIn = (verdicts: readonly Verdict[]): readonly Witness[] =>
+  Object(verdicts.find(({ checker }) => checker === name)?.details).goals ?? [];

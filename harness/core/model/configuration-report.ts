@@ -35,6 +35,8 @@ export interface Adaptation extends Place {
   /** Absent for a removal. If the nodes' copies differ, it is that of the first node. */
   readonly to?: string;
   readonly because: string;
+  /** The user asked for it with `--set`. */
+  readonly isAsked?: true;
 }
 
 export interface StartResult extends Partial<Place> {

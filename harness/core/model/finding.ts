@@ -52,6 +52,8 @@ export interface RunResult {
   readonly faults: number;
   /** Reasons why the run is inconclusive even if every checker passes, such as a fault that did not take effect. */
   readonly doubts: readonly string[];
+  /** How many of those a busy host or its engine could explain. Default: 0. */
+  readonly doubtsOfHost?: number;
   /** Why a run without violations proves nothing: too few operations succeeded, or no fault was injected. `valid` is then `unknown`. */
   readonly vacuous?: string;
   /** How often a crash, an outage or a wrong answer of a service was not reported, by the exemption that applied. */
@@ -355,6 +357,8 @@ export interface Finding {
   readonly milliseconds: number;
   /** Why the pattern was not run. */
   readonly skipped?: string;
+  /** Set with `skipped` in a shard that leaves the whole pattern to others. */
+  readonly isElsewhere?: true;
   /** Set with `skipped` if no pattern of the service was run. The suite then does not pass. */
   readonly untested?: true;
   /** Set if the failure is listed in `knownFailures` and has not expired. */

@@ -157,7 +157,14 @@ export const hookFault = 'hook';
 /** The note that records how a call of a hook ended, at its node. A call that never ended has none. Data: a `HookOutcome`. */
 export const hookOutcomeNote = 'hook-outcome';
 
-export type HookOutcome = { readonly action: string; readonly type: Completion['type']; readonly declined?: true };
+export type HookOutcome = {
+  readonly action: string;
+  readonly type: Completion['type'];
+  /** The user's function returned false. */
+  readonly declined?: true;
+  /** The node did not answer, or could not be reached. */
+  readonly isUnanswered?: true;
+};
 
 /** The note that records how the steps ended. Data: a `Situation`. */
 export const situationNote = 'situation';
@@ -173,7 +180,7 @@ export const recoveryNote = 'recovery-outcome';
 /** `broken` comes with a `no-recovery` note. `refused`: the service does not work on damaged files, and did not promise to. */
 export type RecoveryOutcome =
   | { readonly result: 'recovered' | 'broken' }
-  | { readonly result: 'refused' | 'unknown'; readonly because: string };
+  | { readonly result: 'refused' | 'unknown'; readonly because: string; readonly mayBeStall?: true };
 
 /** The note that records that a timer of the controller has just fired late, as on a busy host. Data: nanoseconds. */
 export const hostStallNote = 'host-stalled';

@@ -134,17 +134,19 @@ export interface Evidence {
   readonly affected?: number;
   /** For a power cut: it left only a part of a write on the disk. */
   readonly torn?: true;
+  /** A fault with several steps never got to its last. */
+  readonly isUnstaged?: true;
 }
 
 /** One fault, from injection to heal. */
-export interface Fault {
+export interface Fault extends FaultShape {
   readonly id: number;
   readonly nemesis: string;
   /** Its options, as in the schedule. */
   readonly options: JsonObject;
   /** The nodes that it targeted. */
   readonly nodes: readonly NodeId[];
-  /** A short description, such as `{n1 n2} | {n3 n4 n5}`. */
+  /** A short description for a person, such as `{n1 n2} | {n3 n4 n5}`. */
   readonly what: string;
   /** The effects that can make a correct process exit, such as `disk-full`. Absent if there are none. */
   readonly mayKill?: readonly string[];
@@ -162,6 +164,16 @@ export interface Fault {
   readonly healed: readonly Evidence[];
   /** Why it was not injected: for example, this world lacks a capability, or there was no node to target. */
   readonly skipped?: string;
+  /** Set with `skipped` if the nodes at which it aimed were not there. */
+  readonly lacked?: 'leader' | 'role';
+}
+
+/** What a fault of the network has hit, beyond its nodes. */
+export interface FaultShape {
+  /** For a partition into groups, which blocks both directions of every link between them. */
+  readonly sides?: readonly (readonly NodeId[])[];
+  /** For a fault with `between`: the names of the link's ends. If it hit one direction, `from` is the sender. */
+  readonly link?: { readonly from: string; readonly to: string; readonly isOneWay: boolean };
 }
 
 /** A message between two nodes. Messages are recorded only on request, because there are many. */

@@ -246,7 +246,7 @@ const auxiliaryCheckers = ['results', 'unpromised', 'outage'];
 export const abstentionsOf = (verdicts: readonly Verdict[]): readonly string[] =>
   verdicts
     .filter(({ abstained, checker }) => abstained && !auxiliaryCheckers.includes(checker))
-    .map(({ checker, summary }) => `${checker} was skipped: ${summary.replace(/^skipped: /, '')}`);
+    .map(({ checker, summary }) => `${checker} was skipped: ${summary}`);
 
 function verdict(
   checker: string,

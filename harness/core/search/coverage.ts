@@ -1,28 +1,64 @@
 /** What a search has tried. One short trial tries little, so the trials of a search are added up before anything is called untested. */
 
-import { formatCount } from '../measure/format.ts';
 import type { History, Tried } from '../model/types.ts';
-import type { Witness } from '../test/witnesses.ts';
+import { addWitnesses, type Witness } from '../test/witnesses.ts';
 import { defined } from '../util/defined.ts';
 
+/** The items that are counted under each heading. `count-labels.ts` puts them into words. */
+export interface CountedItems {
+  operations: 'succeeded' | 'failed';
+  /** By kind. */
+  rounds: string;
+  moves: string;
+  /** By name, or `missed` for those that did not come. */
+  triggers: string;
+  audits: 'progress' | 'progressWithoutLeader' | 'caughtUp' | 'notCaughtUp' | 'notLeading';
+  /** By node. */
+  auditsAt: string;
+  watches: 'withEvents' | 'silent';
+  upgrades: 'complete' | 'rolledBack';
+  members: 'new';
+  floods: 'complete' | 'cutShort';
+  /** These two by nemesis. */
+  faults: string;
+  skippedFaults: string;
+  /** By the action of the hook. */
+  hooks: string;
+  failedHooks: 'all';
+  crashSites: 'tried' | 'seen' | 'tracedLate';
+  seen: 'leaderChanges';
+  /** By the name that a move gives its effect. */
+  effects: string;
+  /** These three by the place of a step in its file, such as `line 7`. */
+  stepsBegun: string;
+  stepsUnfired: string;
+  stepsUnmade: string;
+  /** The trials that reached each assertion. */
+  assertions: string;
+}
+
+export type Heading = keyof CountedItems;
+
+export type SearchCounts = { readonly [Name in Heading]?: CountsOf<CountedItems[Name]> };
+
+type CountsOf<Item extends string> = string extends Item ? Counts : { readonly [Name in Item]?: number };
+
 export type SearchCoverage = {
-  /** By a heading and an item, such as `{ faults: { kill: 3 } }`. */
-  readonly counts: Readonly<Record<string, Counts>>;
-  /**
-   * Whether each goal was reached. The key is the message for a miss, such as "no read reached n2". A missed goal makes
-   * a pass partial.
-   */
-  readonly goals: Readonly<Record<string, boolean>>;
+  readonly counts: SearchCounts;
+  /** They add up like witnesses, but a missed goal only makes a pass partial. */
+  readonly goals: readonly Witness[];
   /** Phrases for the summary that say what was not tested because the service does not promise it. */
   readonly remarks: readonly string[];
   /** How often each crash site was waited for, by its activity and name. */
   readonly sites?: Counts;
 };
 
-type Counts = Readonly<Record<string, number>>;
+export type Counts = Readonly<Record<string, number>>;
+
+export const itemsUnder = (counts: SearchCounts, heading: Heading): Counts => (counts[heading] ?? {}) as Counts;
 
 export function triedIn({ counts, sites }: SearchCoverage, witnesses: readonly Witness[]): Tried {
-  const { rounds, moves, hooks } = counts;
+  const { rounds, moves, hooks } = counts as Partial<Record<Heading, Counts>>;
   const seen = witnesses.filter(({ isOfSearch, seen }) => isOfSearch && seen > 0).map(({ id, seen }) => [id, seen]);
   return defined({ rounds, moves, hooks, sites, witnesses: Object.fromEntries(seen) });
 }
@@ -34,33 +70,16 @@ export const searchCoverageOf = ({ events }: Pick<History, 'events'>): SearchCov
   events.findLast(({ name }) => name === coverageNote)?.data as SearchCoverage | undefined;
 
 export const addCoverage = (a: SearchCoverage, b: SearchCoverage): SearchCoverage => ({
-  counts: merge(a.counts, b.counts, addCounts),
-  goals: merge(a.goals, b.goals, (one, other) => one || other),
+  counts: merge(a.counts as Record<Heading, Counts>, b.counts as Record<Heading, Counts>, addCounts),
+  goals: addWitnesses([...a.goals, ...b.goals]),
   remarks: [...new Set([...a.remarks, ...b.remarks])],
   ...((a.sites ?? b.sites) && { sites: addCounts(a.sites ?? {}, b.sites ?? {}) }),
 });
 
 const addCounts = (some: Counts, others: Counts): Counts => merge(some, others, (one, other) => one + other);
 
-export const missedGoals = ({ goals }: SearchCoverage): string[] => Object.keys(goals).filter((goal) => !goals[goal]);
-
-/** A program may have thousands of assertions. */
-const maxItems = 40;
-
-/** "rounds: 3 of single faults; faults: 2 kill, 1 pause" */
-export const describeCoverage = (coverage: SearchCoverage): string =>
-  [...describeCounts(coverage), ...coverage.remarks].join('; ');
-
-/** One clause for each heading. */
-export function describeCounts({ counts }: SearchCoverage): string[] {
-  return Object.entries(counts).flatMap(([heading, items]) => {
-    const list = Object.entries(items).flatMap(([item, count]) => (count > 0 ? `${formatCount(count)} ${item}` : []));
-    if (list.length > maxItems) list.splice(maxItems, list.length, `and ${formatCount(list.length - maxItems)} more`);
-    const missing = Object.keys(items).filter((item) => items[item] === 0);
-    if (missing.length > 0) list.push(`0 ${missing.join('/')}`);
-    return list.length === 0 ? [] : `${heading}: ${list.join(', ')}`;
-  });
-}
+export const missedGoals = ({ goals }: SearchCoverage): string[] =>
+  goals.filter(({ seen }) => seen === 0).map(({ lack }) => lack);
 
 function merge<Value>(
   some: Readonly<Record<string, Value>>,

@@ -1,6 +1,8 @@
 /** Tells the failures of a search apart by their anomalies, and crashes by their explanations. One mistake often shows under several names. */
+
 import type { KnownViolation } from '../model/types.ts';
 import type { Anomaly, Verdict } from '../model/verdict.ts';
+import { relatedTo } from '../test/anomalies.ts';
 import { mostRelevant } from '../test/known.ts';
 import { defined } from '../util/defined.ts';
 import { groupsOf } from '../util/groups.ts';
@@ -10,16 +12,6 @@ export interface FailureName {
   /** See `Anomaly.signature`. */
   readonly signature?: string;
 }
-
-/**
- * Groups of anomalies that count as one failure. Within a run, the later names of a group follow from an earlier one.
- */
-const related = [
-  ['lost-write', 'stale-read', 'nonlinearizable'],
-  ['unavailable', 'no-recovery'],
-];
-
-const relatedTo = (name: string): readonly string[] => related.find((names) => names.includes(name)) ?? [name];
 
 const timeOf = ({ at }: Anomaly): number => at ?? Number.MAX_VALUE;
 

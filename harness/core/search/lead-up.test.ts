@@ -4,6 +4,7 @@ import { milliseconds } from '../model/define.ts';
 import type { Fault } from '../model/types.ts';
 import { leadUpOf, type PlayedRound } from './lead-up.ts';
 import { reproductionOf } from './reproduction.ts';
+import type { StepNote } from './round.ts';
 
 /** A round of 100 ms each, with a step at its start. */
 const played: PlayedRound[] = Array.from({ length: 12 }, (_, index) => ({
@@ -12,11 +13,13 @@ const played: PlayedRound[] = Array.from({ length: 12 }, (_, index) => ({
   round: { kind: 'mixed faults', stream: 0, rate: 0, steps: [], ending: 'read' },
 }));
 
+const anyStep = { text: 'Now a step.' };
+
 /** A write in round 3 is missed by a read at this time. */
-function lossAt(readAt: number, faults: Fault[], firstStep = 'Now a step.') {
+function lossAt(readAt: number, faults: Fault[], firstStep: StepNote = anyStep) {
   const history = historyOf({
     operations: [ok('write', 1, null, 210, 211), ok('read', null, null, readAt, readAt + 1)],
-    events: played.map((_, index) => note('?', 'step', index === 2 ? firstStep : 'Now a step.', 100 * index)),
+    events: played.map((_, index) => note('?', 'step', index === 2 ? firstStep : anyStep, 100 * index)),
     faults,
   });
   return [history, played, { name: 'lost-write', because: '', operations: [0, 1], at: milliseconds(210) }] as const;
@@ -37,7 +40,8 @@ test('the lead-up runs from the round of the first operation of its evidence to 
 
 test('hooks in the background are a step, and one that a step has called is not told again', () => {
   const hooks = [hook('hooks.snapshot', 'n1', 200), hook('snapshot', 'n2', 220), hook('snapshot', 'n1', 230)];
-  const { rounds } = leadUpOf(...lossAt(450, [kill, ...hooks], 'Now `snapshot` is called at n1.'));
+  const step = { text: 'Now `snapshot` is called at n1.', hook: 'snapshot' };
+  const { rounds } = leadUpOf(...lossAt(450, [kill, ...hooks], step));
   expect(rounds[0]?.steps.map(({ text }) => text)).toEqual([
     'Now `snapshot` is called at n1.',
     'In the background, `snapshot` is called 2 times at n1, n2 (last at 0.230 s).',

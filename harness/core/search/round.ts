@@ -83,5 +83,12 @@ export interface CheaperMove {
   readonly gain: number;
 }
 
-/** The note that says what a step has done. Data: a sentence. */
+/** The note that says what a step has done. Data: a `StepNote`. */
 export const stepNote = 'step';
+
+export type StepNote = {
+  /** A sentence for a person. */
+  readonly text: string;
+  /** The hook that it calls at once. */
+  readonly hook?: string;
+};

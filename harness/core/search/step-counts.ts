@@ -1,14 +1,7 @@
 /** Counts for each step of a steps file how often it came about, so that a pass says what it is worth. */
 import { counted, formatCount } from '../measure/format.ts';
 import type { Concern } from '../test/outcome.ts';
-import { missedGoals, type SearchCoverage } from './coverage.ts';
-
-/** The headings in a run's coverage. Their items are the lines of the file, such as `line 7`. */
-export const stepHeadings = {
-  begun: 'steps begun',
-  unfired: 'steps whose trigger did not fire',
-  unmade: 'steps whose move was not made',
-} as const;
+import { type Heading, itemsUnder, missedGoals, type SearchCoverage } from './coverage.ts';
 
 interface Miss {
   readonly what: string;
@@ -19,21 +12,21 @@ interface Miss {
 const isAlways = ({ missed, begun }: Miss): boolean => missed === begun;
 
 function missesIn({ counts }: SearchCoverage): Miss[] {
-  const under = (heading: string, describe: (line: string) => string): Miss[] =>
-    Object.entries(counts[heading] ?? {}).map(([line, missed]) => ({
+  const under = (heading: Heading, describe: (line: string) => string): Miss[] =>
+    Object.entries(itemsUnder(counts, heading)).map(([line, missed]) => ({
       what: describe(line),
       missed,
-      begun: counts[stepHeadings.begun]?.[line] ?? missed,
+      begun: counts.stepsBegun?.[line] ?? missed,
     }));
   return [
-    ...under(stepHeadings.unfired, (line) => `the trigger on ${line} fired`),
-    ...under(stepHeadings.unmade, (line) => `the move on ${line} was made`),
+    ...under('stepsUnfired', (line) => `the trigger on ${line} fired`),
+    ...under('stepsUnmade', (line) => `the move on ${line} was made`),
   ];
 }
 
 /** No clause if the steps were not from a file. What never came about is left to `concernsOfSteps`. */
 export function describeStepCounts(coverage: SearchCoverage): string[] {
-  if (coverage.counts[stepHeadings.begun] === undefined) return [];
+  if (coverage.counts.stepsBegun === undefined) return [];
   const misses = missesIn(coverage);
   if (misses.length === 0) return ['each trigger fired and each move was made in every trial'];
   return misses
@@ -43,7 +36,7 @@ export function describeStepCounts(coverage: SearchCoverage): string[] {
 
 /** A step that never came about has not been tested, and the steps after it met another situation than they were written for. */
 export function concernsOfSteps(coverage: SearchCoverage): Concern[] {
-  const { [stepHeadings.begun]: begun = {}, [stepHeadings.unmade]: unmade = {} } = coverage.counts;
+  const { stepsBegun: begun = {}, stepsUnmade: unmade = {} } = coverage.counts;
   const lines = Object.keys(begun);
   if (lines.length > 0 && lines.every((line) => unmade[line] === begun[line]))
     return [{ kind: 'no-evidence', because: 'no move of the steps file was ever made' }];

@@ -4,7 +4,7 @@ import { milliseconds } from '../model/define.ts';
 import { hookFault } from '../model/steps.ts';
 import type { Fault, History, Nanos, NodeEvent } from '../model/types.ts';
 import { groupsOf } from '../util/groups.ts';
-import { stepNote } from './round.ts';
+import { type StepNote, stepNote } from './round.ts';
 
 export interface ToldStep {
   /** Counted from 1. */
@@ -21,7 +21,7 @@ const callDelay = milliseconds(5);
 /** The hooks that were called in the background between two steps count as a step too, since a failure may need them. */
 export function toldSteps(history: History): ToldStep[] {
   const notes = history.events.filter(({ kind, name }) => kind === 'note' && name === stepNote);
-  const written = notes.map(({ at, data }) => ({ at, text: String(data) }));
+  const written = notes.map(({ at, data }) => ({ at, text: (data as StepNote).text }));
   const inBackground = injectedFaults(history).filter((fault) => isHookInBackground(fault, notes));
   const stretches = groupsOf(inBackground, ({ from }) => String(notes.findLastIndex(({ at }) => at <= from)));
   const ofHooks = stretches.map((calls) => ({ at: calls[0].from, text: describeCalls(calls) }));
@@ -35,8 +35,7 @@ function isHookInBackground(fault: Fault, notes: readonly NodeEvent[]): boolean 
   const { nemesis, from } = fault;
   const action = nameOf(fault);
   if (nemesis !== hookFault || hooksOfMembers.includes(action)) return false;
-  const words = action === 'transfer' ? 'hand over' : `\`${action}\``;
-  return !notes.some(({ at, data }) => at <= from && from <= at + callDelay && String(data).includes(words));
+  return !notes.some(({ at, data }) => at <= from && from <= at + callDelay && (data as StepNote).hook === action);
 }
 
 function describeCalls(calls: readonly Fault[]): string {

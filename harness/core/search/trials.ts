@@ -1,10 +1,12 @@
 /** Adds up the trials of a search, and decides whether they are enough for a pass. */
+
 import { mergeCaveats } from '../faults/caveats.ts';
 import { counted, formatCount, formatDuration, percent } from '../measure/format.ts';
 import type { Nanos } from '../model/types.ts';
 import { type Concern, concernsOf } from '../test/decide.ts';
 import { defined } from '../util/defined.ts';
-import { addCoverage, describeCoverage, missedGoals, type SearchCoverage } from './coverage.ts';
+import { describeCoverage } from './count-labels.ts';
+import { addCoverage, missedGoals, type SearchCoverage } from './coverage.ts';
 import { concernsOfSteps, describeStepCounts } from './step-counts.ts';
 
 /** The totals of any number of trials. Nothing is kept per trial, so a long search needs no more memory. */
@@ -58,7 +60,7 @@ export const noTrials: TrialTotals = {
   successes: 0,
   nemeses: [],
   simulated: 0,
-  coverage: { counts: {}, goals: {}, remarks: [] },
+  coverage: { counts: {}, goals: [], remarks: [] },
 };
 
 export function addTrials(a: TrialTotals, b: TrialTotals): TrialTotals {
@@ -105,7 +107,7 @@ function whyNoEvidence(search: SearchTotals): string | undefined {
   const total = `only ${counted(successes, 'operation')} succeeded in ${counted(trials, 'trial')}`;
   if (successes < needs.successes) return `${total} (minimum: ${needs.successes})`;
   const { share = 0 } = needs;
-  const attempts = successes + (coverage.counts.operations?.['did not'] ?? 0);
+  const attempts = successes + (coverage.counts.operations?.failed ?? 0);
   return successes < share * attempts ? `${total} (minimum: ${percent(share)} of ${formatCount(attempts)})` : undefined;
 }
 

@@ -85,18 +85,20 @@ function outcomesIn(history: History): Outcome[] {
   }));
 }
 
-export const assertionsHeading = 'trials that reached an assertion';
-
 /** Counts each assertion once if the trial has met it. One that no trial meets makes the search partial. */
 export function coverageOfAssertions(history: History): SearchCoverage {
   const outcomes = outcomesIn(history);
   const goals = outcomes
     .filter(({ goal }) => goal !== 'none')
-    .map(({ name, goal, isMet, isBroken }) => [`the assertion ${name} was never ${goal}`, isMet || isBroken]);
+    .map(({ name, goal, isMet, isBroken }) => ({
+      id: `assertion ${name}`,
+      lack: `the assertion ${name} was never ${goal}`,
+      seen: Number(isMet || isBroken),
+    }));
   const counts = Object.fromEntries(outcomes.filter(({ isMet }) => isMet).map(({ name }) => [name, 1]));
   return {
-    counts: outcomes.length === 0 ? {} : { [assertionsHeading]: counts },
-    goals: Object.fromEntries(goals),
+    counts: outcomes.length === 0 ? {} : { assertions: counts },
+    goals,
     remarks: [],
   };
 }

@@ -118,6 +118,8 @@ export interface Sweep {
   readonly points: readonly PointResult[];
   /** The test ended before it had planned all of its points. */
   readonly hasUnplanned?: boolean;
+  /** The time budget ran out. */
+  readonly isOutOfTime?: boolean;
   /** The points were only to be listed. */
   readonly isListing?: boolean;
   /** Why the test turned out not to apply. */

@@ -32,7 +32,7 @@ export interface StoppedLoad {
   /** Whether the run was interrupted, or a client or the generator threw. */
   isAborted(): boolean;
   /** Makes the run inconclusive. */
-  doubt(reason: string): void;
+  doubtHost(reason: string): void;
 }
 
 export interface FinalCheckOptions extends SealableRecorder {
@@ -100,7 +100,7 @@ export async function checkRecovery(options: FinalCheckOptions): Promise<void> {
     ...stoppedWork.map(({ work, nodes }): NoRecovery => ({ work: work.name, nodes, waited: limit })),
   ];
   if (failures.length > 0 && deadline.wasHostTooBusy()) {
-    load.doubt('no proof of recovery: the resumed load kept failing, which a busy host could explain');
+    load.doubtHost('no proof of recovery: the resumed load kept failing, which a busy host could explain');
     return;
   }
   for (const data of failures) {

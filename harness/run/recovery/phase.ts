@@ -65,6 +65,8 @@ function failRecovery(failure: NoRecovery): never {
 
 class LegalRefusal extends Error {}
 
+class HostTooBusy extends Error {}
+
 const firstPause: Nanos = 50_000_000;
 const longestPause: Nanos = 1_000_000_000;
 /** A service that may refuse to work is not worth the whole limit. */
@@ -112,6 +114,7 @@ export async function playRecovery(plan: RecoveryPlan, controls: StepControls): 
 function outcomeOf(error: unknown): RecoveryOutcome {
   if (error instanceof StaysBroken) return { result: 'broken' };
   if (error instanceof LegalRefusal) return { result: 'refused', because: error.message };
+  if (error instanceof HostTooBusy) return { result: 'unknown', because: error.message, mayBeStall: true };
   if (error instanceof GivenUp) return { result: 'unknown', because: error.message };
   throw error;
 }
@@ -190,7 +193,7 @@ function endUnserved(
 
 /** Gives up if something other than a bug can explain the problem. */
 function requireFairWait({ controls, mayStayDown }: Phase, deadline: Deadline, problem: string): void {
-  if (deadline.wasHostTooBusy()) controls.giveUp(`${problem}, which a busy host could explain`);
+  if (deadline.wasHostTooBusy()) throw new HostTooBusy(`${problem}, which a busy host could explain`);
   const exited = controls.cluster.nodes.find(
     (node) => !mayStayDown.includes(node) && finalExitOf(controls.soFar(), node),
   );

@@ -90,6 +90,7 @@ export function check(
   const hasFailed = checked.anomalies.length > 0 && script === undefined;
   const earlyEnd = hasFailed ? earlyEndOf(history, scenario, stoppedAt !== undefined) : undefined;
   const witnesses = addWitnesses([...witnessesIn(history), ...checked.verdicts.flatMap((one) => one.witnesses ?? [])]);
+  const doubtsOfHost = (performed.doubtsOfHost ?? 0) + cleanupErrors.length;
   const { world, hash, trail, sabotaged } = performed;
   return {
     seed,
@@ -99,6 +100,7 @@ export function check(
     operations: history.operations.length,
     faults: history.faults.filter(({ skipped }) => skipped === undefined).length,
     doubts: warnings,
+    ...(doubtsOfHost > 0 && { doubtsOfHost }),
     ...defined({ vacuous, stoppedAt, hash, sabotaged, served: successShare(history) }),
     ...defined({ earlyEnd, continuation: config.changed?.continuation }),
     ...defined({ exemptions: exemptionsIn(decisive, checked.verdicts, config) }),

@@ -1,7 +1,9 @@
 /** Calls a hook as a fault, so that the report draws it and a script repeats it. */
+
 import type { Nemesis } from '../../core/faults/cluster.ts';
 import type { Recorder } from '../../core/history/history.ts';
-import { hookFault, hookOutcomeNote } from '../../core/model/steps.ts';
+import { hasErrorKind } from '../../core/measure/outcomes.ts';
+import { type HookOutcome, hookFault, hookOutcomeNote } from '../../core/model/steps.ts';
 import type { Completion, Invocation, JsonObject, NodeId } from '../../core/model/types.ts';
 import type { World } from '../../core/model/world.ts';
 import type { DirectClients } from '../clients/direct-clients.ts';
@@ -37,7 +39,7 @@ export function createHookNemesis(
           node,
           kind: 'note',
           name: hookOutcomeNote,
-          data: { action, type: outcome.type, ...(outcome.notes?.declined && { declined: true }) },
+          data: outcomeOf(action, outcome),
         });
       if (outcome?.type === 'fail') record([], `refused: ${outcome.error}`);
       if (outcome?.type === 'info') record([], `outcome unknown: ${outcome.error}`);
@@ -45,3 +47,10 @@ export function createHookNemesis(
     },
   };
 }
+
+const outcomeOf = (action: string, completion: Completion): HookOutcome => ({
+  action,
+  type: completion.type,
+  ...(completion.notes?.declined && { declined: true }),
+  ...((hasErrorKind(completion, 'timeout') || hasErrorKind(completion, 'unreachable')) && { isUnanswered: true }),
+});

@@ -62,6 +62,5 @@ function idleChecker({ test, scenario }: RunConfig, verdicts: readonly Verdict[]
       : expected.every((anomaly) => idle.some(({ unchecked }) => unchecked?.includes(anomaly)));
   const [first] = idle;
   if (first === undefined || !isUntested) return undefined;
-  const reason = first.summary.replace(/^skipped: /, '');
-  return `the ${first.checker} checker had nothing to check (${reason}): increase --duration or --rate`;
+  return `the ${first.checker} checker had nothing to check (${first.summary}): increase --duration or --rate`;
 }

@@ -100,7 +100,7 @@ describe('a run that tested too little', () => {
   });
 
   test('is inconclusive if it was shortened and the checker of its flaw had nothing to check', async () => {
-    const checkers = [{ name: 'order', check: () => abstained('order', 'skipped: no waits', ['starvation']) }];
+    const checkers = [{ name: 'order', check: () => abstained('order', 'no waits', ['starvation']) }];
     const resultOf = (expect: readonly string[], planned: Scenario) =>
       run({
         test: testOf({ name: 'quiet', about: '', switches: {}, expect, scenario: planned }),

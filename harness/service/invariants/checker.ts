@@ -85,7 +85,10 @@ function check(invariant: Invariant, history: History): Verdict {
   ].find((reason) => typeof reason === 'string');
   if (doubt !== undefined) return unknown(name, doubt, details);
   const unused = unusedReads === 0 ? '' : ` (${formatCount(unusedReads)} more failed)`;
-  const summary = `\`${name}\` held: ${formatCount(readings.length)} reads${unused}, watched for ${formatDuration(watched)} after the load.`;
+  // A test of points has no load, and reports by itself how long it watched.
+  const isOfPoints = history.faults.some(({ options }) => options.point !== undefined);
+  const afterLoad = isOfPoints ? '' : `, watched for ${formatDuration(watched)} after the load`;
+  const summary = `\`${name}\` held: ${formatCount(readings.length)} reads${unused}${afterLoad}.`;
   return measured(valid(name, account === undefined ? summary : `${summary} ${account.summary}`, details));
 }
 

@@ -83,7 +83,7 @@ export async function logIn(
   const failed = (reason: string, isUnreachable = false) => new LoginError(index, reason, isUnreachable);
   if (completion.type !== 'ok') {
     const reason = completion.error === 'precondition' ? preview(completion.output) : completion.error;
-    throw failed(reason.replace(/ \(another request of.*/, ''), hasErrorKind(completion, 'unreachable'));
+    throw failed(reason, hasErrorKind(completion, 'unreachable'));
   }
   if (last !== undefined && isShownAgain(last)) throw failed(`${last.paths[0]} showed its form again`);
   const { bearer, headers: others, ...data } = (isObject(result) ? result : {}) as JsonObject;

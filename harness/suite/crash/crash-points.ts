@@ -156,9 +156,10 @@ export async function tryPoints(
 }
 
 function resultOf(point: DiskPoint, { valid, anomalies, doubts, skipped }: PlanOutcome): TriedPoint {
-  const missed = skipped.find((why) => why.startsWith(`${point.fault.of.nemesis}: `));
+  const missed = skipped.find(({ nemesis }) => nemesis === point.fault.of.nemesis);
   // A run whose fault was skipped proves nothing.
-  if (missed !== undefined && valid !== 'invalid') return { point, valid: 'unknown', anomalies, because: missed };
+  if (missed !== undefined && valid !== 'invalid')
+    return { point, valid: 'unknown', anomalies, because: `${missed.nemesis}: ${missed.because}` };
   const [because] = doubts;
   return { point, valid, anomalies, ...defined({ because }) };
 }

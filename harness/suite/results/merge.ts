@@ -18,7 +18,6 @@ import { firstUnaccepted } from '../../core/test/known.ts';
 import { isFailure, worstOutcome } from '../../core/test/outcome.ts';
 import { type Test, testsOf } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
-import { doneByOthers } from '../shard.ts';
 import { mergeSearches } from '../trials/results.ts';
 import { latestAttempts, type ShardResult } from './merge-attempts.ts';
 import { mergeSweeps } from './merge-sweeps.ts';
@@ -113,15 +112,15 @@ function representativeOf(findings: readonly Finding[]): Finding {
   const failed = findings.filter(({ outcome }) => isFailure(outcome));
   const unaccepted = failed.find(({ accepted }) => accepted === undefined);
   const tested = findings.find(({ tests }) => tests.length > 0);
-  const skippedWithReason = findings.find(({ skipped }) => skipped !== doneByOthers);
+  const skippedWithReason = findings.find(({ isElsewhere }) => !isElsewhere);
   return unaccepted ?? failed[0] ?? tested ?? skippedWithReason ?? (findings[0] as Finding);
 }
 
 /** A sentence for each shard that left out its own share of the pattern. */
 function skipsOf(pattern: string, shards: readonly ShardResult[]): string[] {
   return shards.flatMap(({ shard, findings }) => {
-    const { skipped = doneByOthers } = findings.find((finding) => finding.pattern.id === pattern) ?? {};
-    return skipped === doneByOthers ? [] : `shard ${shardText(shard)} skipped it (${skipped})`;
+    const { skipped, isElsewhere } = findings.find((finding) => finding.pattern.id === pattern) ?? {};
+    return skipped === undefined || isElsewhere ? [] : `shard ${shardText(shard)} skipped it (${skipped})`;
   });
 }
 

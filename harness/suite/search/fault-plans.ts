@@ -11,8 +11,7 @@ export interface FaultPlansResult {
 }
 
 export interface PlanOutcome extends Pick<RunResult, 'valid' | 'anomalies' | 'doubts'> {
-  /** Why faults were skipped. */
-  readonly skipped: readonly string[];
+  readonly skipped: readonly { readonly nemesis: string; readonly because: string }[];
 }
 
 export async function tryFaultPlans(
@@ -28,7 +27,7 @@ export async function tryFaultPlans(
     const inconclusive = verdicts.filter((verdict) => verdict.valid === 'unknown').map(({ summary }) => summary);
     const doubts = result.doubts.length > 0 ? result.doubts : inconclusive;
     const skipped = history.faults.flatMap((fault) =>
-      fault.skipped === undefined ? [] : `${fault.nemesis}: ${fault.skipped}`,
+      fault.skipped === undefined ? [] : { nemesis: fault.nemesis, because: fault.skipped },
     );
     runs.push({ valid, anomalies, doubts, skipped });
   }

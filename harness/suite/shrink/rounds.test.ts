@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { smallerMoves } from '#workloads/search/moves';
 import type { Round, RoundStep } from '../../core/search/round.ts';
 import { createRandom } from '../../core/util/random.ts';
 import { type Failing, type RoundShrinking, shrinkRounds } from './rounds.ts';
@@ -74,7 +75,7 @@ test('the end is cut in a few runs, even if the failure needs every earlier step
 
 test('held messages become a plain cut, if that fails with fewer operations', async () => {
   const rounds: Round[] = [{ ...roundOf(1), steps: [{ ...stepOf(1), move: { do: 'hold' } }] }];
-  const { smallest } = await shrinkRounds({ ...original, rounds }, needing([1], 1));
+  const { smallest } = await shrinkRounds({ ...original, rounds }, { ...needing([1], 1), smallerMoves });
   expect(smallest?.rounds[0]?.steps[0]?.move).toMatchObject({ do: 'leave', by: 'partition' });
 });
 

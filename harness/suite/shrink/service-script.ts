@@ -1,7 +1,6 @@
 /** Where the shrinking of a service starts. Its runs are slow, so short scripts are tried before the whole run. */
 import { lineageOf } from '../../core/codec/header.ts';
 import { isApplication } from '../../core/measure/application.ts';
-import { linkOf } from '../../core/measure/coverage.ts';
 import { injectedFaults } from '../../core/measure/phases.ts';
 import { milliseconds } from '../../core/model/define.ts';
 import { stepInputOf } from '../../core/model/flow-step.ts';
@@ -37,7 +36,7 @@ function serviceScriptOf(history: History): SeededScript {
 function asScheduled(fault: Fault, endOfRun: Nanos): ScheduledFault {
   const { id, nemesis, options, trap, from, until = endOfRun } = fault;
   const at = trap === undefined ? from : trap.setAt;
-  const link = options.between === 'next' ? linkOf(fault) : undefined;
+  const link = options.between === 'next' && fault.link ? [fault.link.from, fault.link.to] : undefined;
   const between = options.direction === 'replies' ? link?.toReversed() : link;
   return { nemesis, options: between ? { ...options, between } : options, at, lasts: until - at, stream: id };
 }

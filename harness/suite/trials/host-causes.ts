@@ -5,11 +5,8 @@ import { whyNoSituation } from '../../core/measure/situation.ts';
 import type { RunResult } from '../../core/model/finding.ts';
 import { hostStallNote } from '../../core/model/steps.ts';
 
-/** How the recovery checks and the end of a run word their doubts about the host. */
-const doubtOfHost = /which a busy host could explain$|^cleanup failed /;
-
 /** Only such a run is tried again. Another attempt must not hide any other doubt. */
-export function isUndecidedByHost({ valid, verdicts, doubts, history }: RunResult): boolean {
+export function isUndecidedByHost({ valid, verdicts, doubts, doubtsOfHost = 0, history }: RunResult): boolean {
   if (valid !== 'unknown' || history === undefined) return false;
   if (firstMalfunction(history) !== undefined) return true;
   const hasStalled = history.events.some(({ kind, name }) => kind === 'note' && name === hostStallNote);
@@ -18,7 +15,7 @@ export function isUndecidedByHost({ valid, verdicts, doubts, history }: RunResul
   const undecided = verdicts.filter((verdict) => verdict.valid === 'unknown');
   return (
     undecided.length + doubts.length > 0 &&
-    undecided.every(({ mayBeStall, summary }) => mayBeStall === true || doubtOfHost.test(summary)) &&
-    doubts.every((doubt) => doubtOfHost.test(doubt))
+    undecided.every(({ mayBeStall }) => mayBeStall) &&
+    doubts.length === doubtsOfHost
   );
 }

@@ -155,7 +155,7 @@ test('of one failure, further trials are stored if they made other moves', async
 
 const undecided = { inconclusive: 1, whyInconclusive: 'no leader' };
 const goal = (isReached: boolean): Draft => ({
-  coverage: { ...noTrials.coverage, goals: { 'no read reached n2': isReached } },
+  coverage: { ...noTrials.coverage, goals: [{ id: 'read n2', lack: 'no read reached n2', seen: Number(isReached) }] },
 });
 
 test.each<[string, RegExp, Draft[]]>([
@@ -167,7 +167,7 @@ test.each<[string, RegExp, Draft[]]>([
   [
     'INCONCLUSIVE',
     /minimum: 5% of 3,120/,
-    [{}, { coverage: { ...noTrials.coverage, counts: { operations: { 'did not': 3000 } } } }],
+    [{}, { coverage: { ...noTrials.coverage, counts: { operations: { failed: 3000 } } } }],
   ],
   ['PASS', /Partial: it leaks/, [{ caveats: ['it leaks'] }, {}]],
   ['PASS', /Partial: no read reached n2/, [goal(false), goal(false)]],

@@ -216,11 +216,11 @@ function sampleOf({ trials, coverage }: TrialTotals, milliseconds: number, funct
 }
 
 function progressOf({ trials, failed, coverage }: TrialTotals, timeLeft: Nanos): string[] {
-  const leaderChanges = Object.values(coverage.counts).flatMap((items) => items['leader changes'] ?? []);
+  const leaderChanges = coverage.counts.seen?.leaderChanges;
   return [
     ...(Number.isFinite(timeLeft) ? [timeLeft > 0 ? `${formatDuration(timeLeft)} left` : 'ending'] : []),
     counted(trials, 'trial'),
-    ...leaderChanges.map((count) => counted(count, 'leader change')),
+    ...(leaderChanges === undefined ? [] : [counted(leaderChanges, 'leader change')]),
     `${formatCount(failed)} failed`,
   ];
 }

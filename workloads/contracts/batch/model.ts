@@ -25,6 +25,7 @@ import { isOk } from '../parts/history.ts';
 import { never, overlapsAny } from '../parts/intervals.ts';
 import { limit, noiseOf } from '../parts/limits.ts';
 import { heldUnderOverload } from '../parts/overload.ts';
+import { explainedByStall } from '../parts/time/busy-host.ts';
 import type { Promises } from './options.ts';
 import {
   batchesOf,
@@ -105,7 +106,7 @@ const deliversItems = (promises: Promises): Checker => ({
     if (anomalies[0] !== undefined) return invalid('items', anomalies, anomalies[0].because);
     if (owed[0] !== undefined) return unknown('items', `${owed[0].key} had not reached the sink when the run ended`);
     if (repeated[0] !== undefined)
-      return unknown('items', `${repeated[0].key} was sent again, which a busy host could explain`);
+      return explainedByStall('items', `${repeated[0].key} was sent again, which a busy host could explain`);
     return valid(
       'items',
       `the sink took ${items.filter(({ taken }) => taken.length > 0).length} of ${items.length} items`,

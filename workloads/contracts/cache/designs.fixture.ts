@@ -84,7 +84,7 @@ export function play(random: Random, design: Design, calls = 300): Parts {
     const output = bug === 'returns-null' && readyAt > now ? null : value;
     const error = {
       ...fail('read', null, calledAt, end, on),
-      completion: { type: 'fail', error: 'HTTP 502' },
+      completion: { type: 'fail', error: 'HTTP 502', notes: { status: 502 } },
     } as const;
     operations.push(output === undefined ? error : ok('read', null, output, calledAt, end, on));
   }

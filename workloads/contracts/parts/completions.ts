@@ -1,22 +1,14 @@
-/** How a service answered. Histories from before 0.11.0 have only the words of an error, and only this file reads those. */
-import type { HookOutcome } from '#harness/core/model/steps';
-import type { Completion, Fault } from '#harness/core/model/types';
+/** How a service answered. */
+import type { Completion } from '#harness/core/model/types';
 import { errorOf } from './history.ts';
 
-const oldWords = {
-  status: /^HTTP (\d{3})/,
-  declined: /^`\w+` returned false$/,
-  declinedHook: /refused: `\w+` returned false$/,
-};
-
 /** The HTTP status behind an error. */
-export function statusOf(completion: Completion): number | undefined {
-  return completion.notes?.status ?? statusIn(completion, oldWords.status);
-}
+export const statusOf = (completion: Completion): number | undefined => completion.notes?.status;
 
 /** For advice only: the user's own driver can name a status only in the message that it throws. */
 export function likelyStatusOf(completion: Completion): number | undefined {
-  return statusOf(completion) ?? statusIn(completion, /HTTP (\d{3})/);
+  const [, named] = /HTTP (\d{3})/.exec(errorOf(completion)) ?? [];
+  return statusOf(completion) ?? (named === undefined ? undefined : Number(named));
 }
 
 /** @param wanted a code, or a class of codes */
@@ -38,13 +30,4 @@ export const declined = (action: string, type: 'fail' | 'info' = 'fail'): Comple
   notes: { declined: true },
 });
 
-export const wasDeclined = (completion: Completion): boolean =>
-  completion.notes?.declined === true || oldWords.declined.test(errorOf(completion));
-
-export const wasHookDeclined = (call: Fault, outcome: HookOutcome | undefined): boolean =>
-  outcome?.declined === true || oldWords.declinedHook.test(call.what);
-
-function statusIn(completion: Completion, pattern: RegExp): number | undefined {
-  const match = pattern.exec(errorOf(completion));
-  return match === null ? undefined : Number(match[1]);
-}
+export const wasDeclined = (completion: Completion): boolean => completion.notes?.declined === true;

@@ -15,7 +15,6 @@ import type { Completion, History, Nanos, NodeId } from '#harness/core/model/typ
 import { groupBy } from '#harness/core/util/groups';
 import { countWhile } from '../../lib/sorted.ts';
 import type { RandomHook } from '../../search/background.ts';
-import { wasHookDeclined } from './completions.ts';
 import type { Given } from './definition.ts';
 import { type Injected, injected } from './history.ts';
 
@@ -33,7 +32,7 @@ export function callsOf(history: History, hook: string): HookCall[] {
       const own = notesByNode.get(call.nodes[0] as NodeId) ?? [];
       const end = own[countWhile(own, ({ at }) => at <= call.from)];
       const ending = end?.data as HookOutcome | undefined;
-      return { ...call, outcome: ending?.type ?? 'info', wasDeclined: wasHookDeclined(call, ending) };
+      return { ...call, outcome: ending?.type ?? 'info', wasDeclined: ending?.declined === true };
     });
 }
 

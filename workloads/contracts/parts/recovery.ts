@@ -12,6 +12,7 @@ import { injected, isOk } from './history.ts';
 import { noiseOf, notesOf } from './limits.ts';
 import { withoutToleratedDamage } from './minority.ts';
 import { finalExitsOf } from './restarts.ts';
+import { explainedByStall } from './time/busy-host.ts';
 
 const name = 'restart';
 
@@ -31,7 +32,8 @@ export const recovered: Checker = {
     if (anomalies[0] !== undefined) return invalid(name, anomalies, anomalies[0].because);
     const [outcome] = notesOf<RecoveryOutcome>(history, recoveryNote);
     if (outcome === undefined) return abstained(name, 'the run had no recovery phase');
-    if (outcome.result === 'unknown') return unknown(name, `no proof of recovery: ${outcome.because}`);
+    if (outcome.result === 'unknown')
+      return (outcome.mayBeStall ? explainedByStall : unknown)(name, `no proof of recovery: ${outcome.because}`);
     if (outcome.result === 'refused') return measured(valid(name, `${outcome.because}, which the promises allow.`));
     const requests = history.operations.filter(({ phase }) => phase === 'final');
     // A contract sends none if the run has failed already, or if it promises nothing in this state.

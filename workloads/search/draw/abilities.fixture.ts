@@ -22,6 +22,7 @@ export const fewAbilities: Abilities = {
   wanted: [],
   tried: {},
   hooks: [],
+  earlierCalls: {},
 };
 
 export const allAbilities: Abilities = {

@@ -53,20 +53,20 @@ it('draws plain data, and mostly one round for a trial', () => {
   expect(trials.filter(({ length }) => length === 1).length).toBeGreaterThan(400);
 });
 
-it('draws rounds that a history can store, and a misspelt step there is refused', () => {
+it('draws rounds that a history can store, and a misspelt trigger there is refused', () => {
   const lines = trialsOf(most)
     .flat()
     .map((round) => ({ t: 'event', at: 0, node: '?', kind: 'note', name: 'episode', data: { round } }));
   expect(lines.flatMap((line) => problemOf(line) ?? [])).toEqual([]);
-  const misspelt = JSON.parse(JSON.stringify(lines[0]).replace('"do":"', '"do":"x'));
-  expect(problemOf(misspelt)).toContain('`data.round.steps.0.move.do`');
+  const misspelt = JSON.parse(JSON.stringify(lines[0]).replace('"on":"', '"on":"x'));
+  expect(problemOf(misspelt)).toContain('`data.round.steps.0.trigger.on`');
 });
 
 it('gives more trials to the kind of round and the hook that have been tried least, and leaves most as they are', () => {
   const abilities = { ...most, hooks: ['snapshot', 'transfer'] };
   const usual = trialsOf(abilities);
-  const rounds = Object.fromEntries(usual.flat().map(({ kind }) => [`of ${kind}`, kind === 'long outages' ? 5 : 50]));
-  const guided = trialsOf({ ...abilities, tried: { rounds, hooks: { '`snapshot`': 50 } } });
+  const rounds = Object.fromEntries(usual.flat().map(({ kind }) => [kind, kind === 'long outages' ? 5 : 50]));
+  const guided = trialsOf({ ...abilities, tried: { rounds }, earlierCalls: { snapshot: 50 } });
   const count = (trials: unknown[], text: string) => JSON.stringify(trials).split(`"${text}"`).length - 1;
   expect(count(guided, 'long outages')).toBeGreaterThan(2 * count(usual, 'long outages'));
   expect(count(guided, 'transfer')).toBeGreaterThan(count(guided, 'snapshot'));
@@ -76,7 +76,7 @@ it('gives more trials to the kind of round and the hook that have been tried lea
 
 it('gives half of the trials to a kind of round until it has had a few', () => {
   const kinds = trialsOf(most).flat();
-  const rounds = Object.fromEntries(kinds.map(({ kind }) => [`of ${kind}`, kind === 'hanging disks' ? 2 : 50]));
+  const rounds = Object.fromEntries(kinds.map(({ kind }) => [kind, kind === 'hanging disks' ? 2 : 50]));
   const trials = trialsOf({ ...most, tried: { rounds } });
   expect(trials.filter(([first]) => first?.kind === 'hanging disks').length / trials.length).toBeGreaterThan(0.45);
 });

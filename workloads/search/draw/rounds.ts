@@ -118,7 +118,7 @@ function pickKind(random: Random, kinds: readonly RoundKind[], abilities: Abilit
 
 /** In short trials of the usual cost. */
 const effortSpentOn = ({ name, trials: { rounds, cost = 1 } }: RoundKind, { tried }: Abilities): number =>
-  (cost * (tried.rounds?.[`of ${name}`] ?? 0)) / rounds;
+  (cost * (tried.rounds?.[name] ?? 0)) / rounds;
 
 function createDrawer(given: Abilities, random: Random): (kind: RoundKind) => Round {
   const abilities = { ...given, faults: random.shuffle(given.faults) };

@@ -72,7 +72,7 @@ const retries = { eagerRoundsForEach: 4, eagerShare: 0.5, lateShare: 0.05 };
 export function wantedInTrial(abilities: Abilities, random: Random): Wanted[] {
   const { witnesses, rounds } = abilities.tried;
   const missing = witnesses === undefined ? [] : stillWanted(abilities);
-  const played = rounds?.[`of ${promiseTests.name}`] ?? 0;
+  const played = rounds?.[promiseTests.name] ?? 0;
   if (missing.length === 0 || played === 0) return missing;
   const isEager = played < retries.eagerRoundsForEach * kindsFor(abilities.wanted).length;
   return random.chance(isEager ? retries.eagerShare : retries.lateShare) ? missing : [];

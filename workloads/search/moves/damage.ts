@@ -60,7 +60,7 @@ async function play(context: MoveContext, { by }: Move): Promise<void> {
   round.disruptions.returned.push(target);
 
   const hasCaughtUp = await awaitCatchUp(round, replicas, target);
-  search.tally.count('audits', `of a damaged node that ${hasCaughtUp ? 'caught' : 'did not catch'} up`);
+  search.tally.count('audits', hasCaughtUp ? 'caughtUp' : 'notCaughtUp');
   if (!hasCaughtUp)
     search.endedBecause = `${target} did not catch up after \`${by}\`, so no further fault was injected`;
   else if (search.leaders.among(replicas.nodes()) !== undefined) await readAllAsLeader(round, replicas, target);
@@ -110,7 +110,7 @@ async function awaitCatchUp(round: RoundState, replicas: Replicas, node: NodeId)
   // Reads prove little, because the node may forward them. But a bare majority that includes it needs it to write.
   const spare = without(replicas.nodes(), [node, leader]).slice(0, replicas.nodes().length - majorityOf(search));
   const cutting = describeLeaving(search, spare, 'partition');
-  search.note(stepNote, `To see that ${node} has caught up, ${cutting} for one write.`);
+  search.note(stepNote, { text: `To see that ${node} has caught up, ${cutting} for one write.` });
   const cuts = await cutOff(round, spare);
   const proof = await tryWrite(round, without(replicas.nodes(), spare), timeout);
   await round.disruptions.end(cuts);
@@ -120,7 +120,7 @@ async function awaitCatchUp(round: RoundState, replicas: Replicas, node: NodeId)
 async function readAllAsLeader(round: RoundState, replicas: Replicas, node: NodeId): Promise<void> {
   const leads = replicas.electsLeader && (await makeLead(round, node));
   if (!leads) return;
-  round.search.note(stepNote, `Now ${node} leads, and all of its data is read.`);
+  round.search.note(stepNote, { text: `Now ${node} leads, and all of its data is read.` });
   await readAll(round.search, replicas, node);
 }
 

@@ -58,7 +58,7 @@ async function play({ round, search, tell }: MoveContext, { count }: Move): Prom
     }
   };
   await Promise.all(Array.from({ length: writers }, (_, writer) => keepWriting(writer)));
-  search.tally.count('floods', left <= 0 ? 'complete' : 'cut short');
+  search.tally.count('floods', left <= 0 ? 'complete' : 'cutShort');
 }
 
 /** The nodes that take requests, and are not away. */

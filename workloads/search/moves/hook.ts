@@ -25,15 +25,15 @@ export const hook: MoveDefinition<'hook', typeof fields> = {
   play,
 };
 
-export const drawHook = ({ abilities: { hooks, tried }, random }: Swarm): string =>
-  pickOrLeastTried(random, hooks, (name) => tried.hooks?.[`\`${name}\``] ?? 0);
+export const drawHook = ({ abilities: { hooks, earlierCalls }, random }: Swarm): string =>
+  pickOrLeastTried(random, hooks, (name) => earlierCalls[name] ?? 0);
 
 function play({ round, search, nodes: [node], random, tell }: MoveContext, { name }: Move): void {
   const call = `${name} at ${node}`;
   if (node === undefined || !search.generation.replicas?.hooks?.includes(name) || round.openHooks.has(call)) return;
   const input = name === 'transfer' ? random.pick(without(replicaNodes(search), [node])) : null;
   const who = nameOf(search, [node]);
-  tell(input === null ? `\`${name}\` is called at ${who}` : `${who} is asked to hand over to ${input}`);
+  tell(input === null ? `\`${name}\` is called at ${who}` : `${who} is asked to hand over to ${input}`, name);
   round.openHooks.add(call);
   round.load.track(search.hook({ action: name, node, input }).finally(() => round.openHooks.delete(call)));
 }

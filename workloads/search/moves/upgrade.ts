@@ -41,8 +41,8 @@ async function play(context: MoveContext, { back }: Move): Promise<void> {
   await search.cluster.redeployment?.apply?.(node, [...changesOf(search, node)]);
   await endDisruptions(round, outages);
   if (isComplete()) {
-    search.tally.count('upgrades', 'of all nodes');
+    search.tally.count('upgrades', 'complete');
     search.releases.complete(search.now());
   }
-  if (back) search.tally.count('upgrades', 'rolled back at a node');
+  if (back) search.tally.count('upgrades', 'rolledBack');
 }

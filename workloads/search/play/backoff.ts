@@ -46,7 +46,9 @@ export async function endBackoff(search: PlayState, nodes: readonly NodeId[], li
   const resets = await Promise.all(nodes.map((target) => tryInject('reset', { target })));
   await Promise.all(resets.map((reset) => reset?.heal()));
   if (resets.every((reset) => reset === undefined)) return;
-  note(stepNote, `The connections of ${nameOf(search, nodes)} are reset, because TCP may still be backing off.`);
+  note(stepNote, {
+    text: `The connections of ${nameOf(search, nodes)} are reset, because TCP may still be backing off.`,
+  });
   note(exemptionNote, 'tcp-backoff');
 }
 

@@ -26,7 +26,7 @@ export async function makeLead(round: RoundState, node: NodeId): Promise<boolean
 const electionTime = ({ generation }: PlayState): Nanos => 4 * generation.reactsWithin;
 
 async function askToHandOver({ search }: RoundState, leader: NodeId, node: NodeId): Promise<void> {
-  search.note(stepNote, `The leader ${leader} is asked to hand over to ${node}.`);
+  search.note(stepNote, { text: `The leader ${leader} is asked to hand over to ${node}.`, hook: 'transfer' });
   await search.hook({ action: 'transfer', node: leader, input: node });
   await search.leaders.awaitAmong([node], search.generation.reactsWithin);
 }
@@ -43,10 +43,9 @@ async function leaveOnlyItCurrent(round: RoundState, leader: NodeId, node: NodeI
   const others = without(all, [leader, node]);
   const behind = others.slice(0, minority);
   const current = [leader, ...others.slice(minority)].slice(0, minority);
-  search.note(
-    stepNote,
-    `To make ${node} lead, ${describeLeaving(search, behind, 'partition')} for one write, and then ${nameOf(search, current)}.`,
-  );
+  search.note(stepNote, {
+    text: `To make ${node} lead, ${describeLeaving(search, behind, 'partition')} for one write, and then ${nameOf(search, current)}.`,
+  });
   const first = await cutOff(round, behind);
   await awaitWrite(round);
   await cutOff(round, current);

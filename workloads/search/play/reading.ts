@@ -131,7 +131,7 @@ export async function readAt(
   const read = without(nodes, stopped);
   for (const node of read) {
     readUntil.set(node, start);
-    tally.count('audits', `of ${node}`);
+    tally.count('auditsAt', node);
   }
   return read;
 }

@@ -4,6 +4,7 @@ import { formatDuration } from '#harness/core/measure/format';
 import { milliseconds } from '#harness/core/model/define';
 import type { Nanos } from '#harness/core/model/types';
 import { type Round, type RoundStep, stepNote } from '#harness/core/search/round';
+import { defined } from '#harness/core/util/defined';
 import { createRandom } from '#harness/core/util/random';
 import { definitionOf } from '../moves.ts';
 import { Disruptions } from './disruptions.ts';
@@ -32,7 +33,7 @@ export async function playRound(search: PlayState, plan: Round, deadline = Numbe
       movesMade += Number(await playStep(round, step));
     }
     if (plan.steps.length > 0 && movesMade === 0 && search.now() - start < milliseconds(1)) return false;
-    search.tally.count('rounds', `of ${plan.kind}`);
+    search.tally.count('rounds', plan.kind);
     if (search.endedBecause !== undefined) await round.load.finish();
     else await endRound(round, plan.ending, start, createRandom(plan.stream).split('ending'));
     if (watches !== undefined && search.endedBecause === undefined) await awaitEvents(search, watches);
@@ -60,7 +61,7 @@ async function playStep(round: RoundState, step: RoundStep): Promise<boolean> {
   const { trigger, delayMs, role, move } = step;
   const random = createRandom(step.stream);
   const firing = await awaitTrigger(round, trigger, random.split('trigger'));
-  if (trigger.on !== 'time') search.tally.count('triggers', firing === undefined ? 'that did not come' : trigger.on);
+  if (trigger.on !== 'time') search.tally.count('triggers', firing === undefined ? 'missed' : trigger.on);
   if (delayMs > 0) await search.sleep(milliseconds(delayMs));
   const opening = describeMoment(
     firing,
@@ -68,8 +69,8 @@ async function playStep(round: RoundState, step: RoundStep): Promise<boolean> {
   );
   const nodes = nodesWith(round, role, firing?.node, random.split('role'));
   let isMade = false;
-  function tell(clause: string): void {
-    search.note(stepNote, `${isMade ? 'Then' : opening} ${clause}.`);
+  function tell(clause: string, hook?: string): void {
+    search.note(stepNote, { text: `${isMade ? 'Then' : opening} ${clause}.`, ...defined({ hook }) });
     if (!isMade) search.tally.count('moves', move.do);
     isMade = true;
   }

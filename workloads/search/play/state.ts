@@ -81,8 +81,12 @@ export interface MoveContext {
   readonly random: Random;
   /** The nodes that have the step's role. There may be none. */
   readonly nodes: readonly NodeId[];
-  /** Describes the move for the report, as a clause: "n1 is cut off". A move that never calls it counts as not made. */
-  tell(clause: string): void;
+  /**
+   * Describes the move for the report, as a clause: "n1 is cut off". A move that never calls it counts as not made.
+   *
+   * @param hook the hook that it calls, which the report would otherwise tell as one in the background
+   */
+  tell(clause: string, hook?: string): void;
 }
 
 export const replicaNodes = ({ generation }: PlayState): readonly NodeId[] => generation.replicas?.nodes() ?? [];

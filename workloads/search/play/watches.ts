@@ -90,7 +90,7 @@ export class Watchers {
     const watch = await send({ action: 'watch', input: from, node, until });
     watcher.current = undefined;
     const versions = receivedBy(watch).map(({ version }) => version);
-    tally.count('watches', versions.length > 0 ? 'with events' : 'without');
+    tally.count('watches', versions.length > 0 ? 'withEvents' : 'silent');
     this.#recent = [...new Set([...this.#recent, ...versions])].sort((a, b) => a - b).slice(-recentVersions);
     // After a watch without events, the store may no longer have that version.
     const next =

@@ -111,25 +111,25 @@ function witnessesOfService(search: PlayState): Witness[] {
       id: 'upgrade',
       isNamed: changes.includes('upgrade'),
       lack: `there was no upgrade of all nodes${ofUpgrade}`,
-      count: tally.of('upgrades', 'of all nodes'),
+      count: tally.of('upgrades', 'complete'),
     },
     {
       id: 'toleratesRollback',
       isNamed: toleratesRollback,
       lack: `no node was rolled back${ofUpgrade}`,
-      count: tally.of('upgrades', 'rolled back at a node'),
+      count: tally.of('upgrades', 'rolledBack'),
     },
     {
       id: 'newMember',
       isNamed: changes.includes('newMember'),
       lack: `no node joined as a new member${ofMember}`,
-      count: tally.of('moves', 'new member'),
+      count: tally.of('members', 'new'),
     },
     {
       id: 'progress',
       isNamed: cluster.hasProgress === true && generation.replicas?.electsLeader === true,
       lack: 'that of the followers was never compared with that of a leader',
-      count: tally.of('audits', 'of progress'),
+      count: tally.of('audits', 'progress'),
     },
   ];
   return all

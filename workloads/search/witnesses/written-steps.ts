@@ -2,7 +2,6 @@
 
 import type { Fault, History } from '#harness/core/model/types';
 import type { Round, RoundStep } from '#harness/core/search/round';
-import { stepHeadings } from '#harness/core/search/step-counts';
 import { type Witness, witnessOf } from '#harness/core/test/witnesses';
 import type { Tally } from '../coverage.ts';
 import { definitionOf } from '../moves.ts';
@@ -27,11 +26,11 @@ export class WrittenSteps {
 
   count(step: RoundStep, { hasFired, isMade, faults }: Played): void {
     const place = this.#placeOf(step);
-    this.#tally.count(stepHeadings.begun, place);
-    if (!hasFired) this.#tally.count(stepHeadings.unfired, place);
+    this.#tally.count('stepsBegun', place);
+    if (!hasFired) this.#tally.count('stepsUnfired', place);
     const hasMissed = definitionOf(step.move).wasMade?.(faults) === false;
     const wasSkipped = faults.length > 0 && faults.every(({ skipped }) => skipped !== undefined);
-    if (!isMade || hasMissed || wasSkipped) this.#tally.count(stepHeadings.unmade, place);
+    if (!isMade || hasMissed || wasSkipped) this.#tally.count('stepsUnmade', place);
     else
       this.#faults.set(
         step,

@@ -1,5 +1,6 @@
 /** Checks the history of a crash test, and names the point that each violation belongs to. */
 
+import { formatCount } from '#harness/core/measure/format';
 import type { Fault, History, Operation } from '#harness/core/model/types';
 import type { Anomaly, Checker } from '#harness/core/model/verdict';
 import type { Application } from '#harness/service/actions/workload';
@@ -23,20 +24,14 @@ export const blaming = (checker: Checker, { invariants }: Application): Checker 
   name: checker.name,
   check(history) {
     const verdict = checker.check(withFinalReads(history));
-    const [first] = verdict.anomalies;
-    // A crash test has no load, and reports by itself how long it watched.
-    if (first === undefined)
-      return { ...verdict, summary: verdict.summary.replace(/, watched for .*? after the load/, '') };
+    if (verdict.anomalies.length === 0) return verdict;
     const invariant = invariants.find(({ name }) => name === checker.name);
     const anomalies = verdict.anomalies.map((anomaly) => {
       const isDeadline = anomaly.name === 'lost-effect' || (invariant !== undefined && invariant.always === undefined);
       return blamed(anomaly, isDeadline, verdict.anomalies, history);
     });
-    return {
-      ...verdict,
-      anomalies,
-      summary: verdict.summary.replace(first.because, () => anomalies[0]?.because ?? ''),
-    };
+    const count = anomalies.length === 1 ? '' : ` There are ${formatCount(anomalies.length)} violations in all.`;
+    return { ...verdict, anomalies, summary: `${anomalies[0]?.because}${count}` };
   },
 });
 

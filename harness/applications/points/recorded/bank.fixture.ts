@@ -186,6 +186,8 @@ function observerOf(state: State): Observer {
     observed: new Set(['db']),
     account: [],
     gaps: () => [],
+    hasLastingGap: () => false,
+    failed: new Set(),
     unrewound: () => [],
     safe: (value) => JSON.parse(String(value)),
     mayOnlyRead: () => false,

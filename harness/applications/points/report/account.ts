@@ -183,7 +183,7 @@ function gapsOf(observer: Observer, steps: readonly StepProfile[]): readonly str
     ...steps
       .filter(({ tables }) => tables.size === 0)
       .map(({ step }) => `the expiring keys of ${shownNameOf(step)} (except through reads)`),
-    ...others.filter((service) => !observer.gaps().some((gap) => gap.startsWith(`${service} (`))),
+    ...others.filter((service) => !observer.failed.has(service)),
   ];
 }
 

@@ -7,7 +7,6 @@ import { isWrite } from '#harness/core/calls/effects';
 import { serviceOf } from '#harness/core/faults/topology';
 import type { Call, Nanos, Operation } from '#harness/core/model/types';
 import { saveVisitors } from '#harness/service/users/visitors';
-import { truncatedRows } from '../../changes/postgres.ts';
 import { NotRewound } from '../../changes/rewind.ts';
 import { signatureOf } from '../calls/traffic.ts';
 import { differencesOf, isVisible } from '../check/rules.ts';
@@ -33,7 +32,7 @@ export function mayRewind({ executor, observer, tails }: FlowRunner, steps: read
   return (
     !executor.isSimulated() &&
     invariants.length + tails.size === 0 &&
-    observer.gaps().every((gap) => gap.startsWith(truncatedRows)) &&
+    !observer.hasLastingGap() &&
     steps.every(({ calls }) => calls.filter(isWrite).every(isRewound))
   );
 }

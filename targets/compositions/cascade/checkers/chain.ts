@@ -42,7 +42,7 @@ function checkChain(history: History, last: FailureState): Verdict {
   const times = timesOf(history);
   // Hotspots need load, and a shrunk run has almost none.
   if (times.PartitionFailure === undefined || history.header.story !== undefined)
-    return abstained(name, 'skipped: the run had no network split under load');
+    return abstained(name, 'the run had no network split under load');
   if (history.header.changed?.duration !== undefined)
     return abstained(name, "skipped: the cascade and its recovery need the scenario's own duration");
   const reached = chronological(times, failureStates);

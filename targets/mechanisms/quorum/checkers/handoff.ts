@@ -17,12 +17,12 @@ const harmless = ['partition', 'slow', 'loss', 'kill'];
 export const handoff: Checker = {
   name,
   check(history) {
-    if (history.header.world !== 'sim') return abstained(name, 'skipped: it runs only in the simulator');
+    if (history.header.world !== 'sim') return abstained(name, 'it runs only in the simulator');
     const other = injectedFaults(history).find(({ nemesis }) => !harmless.includes(nemesis));
-    if (other !== undefined) return abstained(name, `skipped: hints can be lost under \`${other.nemesis}\``);
+    if (other !== undefined) return abstained(name, `hints can be lost under \`${other.nemesis}\``);
     const exempt = new Set(history.operations.filter(mayLackHints(history)).map(({ key }) => key));
     const operations = history.operations.filter(({ key }) => !exempt.has(key));
-    if (operations.length === 0) return abstained(name, 'skipped: every key was being written when a node was killed');
+    if (operations.length === 0) return abstained(name, 'every key was being written when a node was killed');
     return { ...agreement().check({ ...history, operations }), checker: name };
   },
 };

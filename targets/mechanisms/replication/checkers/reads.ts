@@ -11,7 +11,7 @@ const inMode = (mode: Settings['mode'], checkerFor: (leaseMs: number) => Checker
     name,
     check(history) {
       const settings = settingsOf(history.header.variant);
-      if (settings.mode !== mode) return abstained(name, `skipped: it applies only in ${mode} mode`);
+      if (settings.mode !== mode) return abstained(name, `it applies only in ${mode} mode`);
       return checkerFor(settings.leaseMs).check(history);
     },
   };

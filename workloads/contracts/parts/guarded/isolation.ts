@@ -1,10 +1,12 @@
 /** Checks that `callOther` works during a fault of the dependency as it did before. Anomaly: `spread-failure`. */
+
 import { formatDuration } from '#harness/core/measure/format';
 import { succeeded } from '#harness/core/measure/outcomes';
 import { stubExchangesOf } from '#harness/core/measure/stub-traffic';
 import type { Nanos, Operation } from '#harness/core/model/types';
 import { abstained, type Checker, invalid, unknown, valid } from '#harness/core/model/verdict';
 import { type Dependency, nameOf, requestsDuring, requestsTo } from '../dependency/dependency.ts';
+import { explainedByStall } from '../time/busy-host.ts';
 import { slackOf, wasAnswered } from './calls.ts';
 
 const name = 'isolation';
@@ -41,7 +43,7 @@ export const sparesOthers = (dependency: Dependency): Checker => ({
     const [first, second] = problems;
     if (first === undefined && during.every(works)) return valid(name, `${during.length} other calls were unaffected`);
     if (first === undefined || second === undefined)
-      return unknown(name, `\`callOther\` ${first?.text ?? 'got no answer'}, which a busy host could explain`);
+      return explainedByStall(name, `\`callOther\` ${first?.text ?? 'got no answer'}, which a busy host could explain`);
     const extent = `${problems.length} of ${during.length} such calls were affected`;
     const because = `Spread failure: \`callOther\` ${first.text} while only ${nameOf(dependency)} had a fault. ${extent}.`;
     const anomaly = { name: 'spread-failure', because, at: first.at, operations: problems.map(({ index }) => index) };

@@ -96,12 +96,12 @@ async function bringBack(round: RoundState, removal: Removal, hasOverlapped: boo
     // A service may refuse to add a member twice.
     const mayBeMember = hasOverlapped && attempt > 0 && !removal.isCertain && !removal.isLearner;
     if (mustLeaveFirst(search, removal) || mayBeMember) {
-      search.note(stepNote, `Now ${nameOf(search, [asked])} is asked again to remove ${removal.node}.`);
+      search.note(stepNote, { text: `Now ${nameOf(search, [asked])} is asked again to remove ${removal.node}.` });
       removal.needsRestart ||= asked === removal.node && mayKill(search);
       await remove(search, asked, removal);
       if (!removal.isCertain || asked === removal.node) continue;
     }
-    search.note(stepNote, `Now ${nameOf(search, [asked])} is asked to ${describeStage(search, removal)}.`);
+    search.note(stepNote, { text: `Now ${nameOf(search, [asked])} is asked to ${describeStage(search, removal)}.` });
     await advance(round, asked, removal);
   }
 }

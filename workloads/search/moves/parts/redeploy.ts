@@ -30,7 +30,7 @@ export async function makeNewMember(search: PlayState, node: NodeId): Promise<In
   search.leaders.forget(node);
   await (await cluster.inject({ kind: 'wipe', nodes: [node] })).heal();
   await cluster.redeployment?.apply?.(node, [...changesOf(search, node).add('newMember')]);
-  search.tally.count('moves', 'new member');
+  search.tally.count('members', 'new');
   return kill;
 }
 

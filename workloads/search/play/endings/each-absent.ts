@@ -9,7 +9,7 @@ import type { Aftermath } from './strategy.ts';
 export async function readWithoutEach({ round, replicas, start, random }: Aftermath): Promise<void> {
   const { search, disruptions } = round;
   for (const node of random.shuffle(replicas.nodes())) {
-    search.note(stepNote, `Now ${node} is cut off, and the others are read.`);
+    search.note(stepNote, { text: `Now ${node} is cut off, and the others are read.` });
     await cutOff(round, [node]);
     const write = await awaitWrite(round);
     if (write !== undefined) await readAt(search, replicas, [write.node], start);

@@ -19,5 +19,5 @@ it('counts a node that cannot lead as left out', async () => {
   round.removals.push({ node: 'n2', isCertain: false });
   await readEachLeader(aftermath);
   expect(events.filter((event) => event.startsWith('read'))).toEqual(['read n3']);
-  expect(round.search.tally.of('audits', 'left out, because the node did not take the lead')).toBe(1);
+  expect(round.search.tally.of('audits', 'notLeading')).toBe(1);
 });

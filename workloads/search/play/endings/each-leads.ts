@@ -20,10 +20,10 @@ async function readAsLeader({ round, replicas, start }: Aftermath, node: NodeId)
   const { search } = round;
   const leads = await makeLead(round, node);
   if (!leads) {
-    search.tally.count('audits', 'left out, because the node did not take the lead');
+    search.tally.count('audits', 'notLeading');
     return;
   }
-  search.note(stepNote, `Now ${node} leads, and is read.`);
+  search.note(stepNote, { text: `Now ${node} leads, and is read.` });
   const [reader = node] = replicas.readers.includes(node) ? [] : replicas.readers;
   await servesReads(search, replicas, reader, replicas.servesWithin);
   await readAt(search, replicas, [reader], start);

@@ -25,7 +25,9 @@ export async function loseEachLeader(
   const { search, disruptions } = round;
   for (const node of nodes) {
     await makeLead(round, node);
-    search.note(stepNote, `Now ${describeLeaving(search, [node], 'partition')} until the others acknowledge a write.`);
+    search.note(stepNote, {
+      text: `Now ${describeLeaving(search, [node], 'partition')} until the others acknowledge a write.`,
+    });
     await cutOff(round, [node]);
     const write = await serve();
     await disruptions.end(disruptions.active);

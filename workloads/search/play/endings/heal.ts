@@ -34,7 +34,7 @@ async function healAll(round: RoundState): Promise<void> {
   const write = disruptions.away.length > 0 ? await awaitWriteAndAskAbsent(round) : undefined;
   const { active } = disruptions;
   const moment = write === undefined ? 'At the end,' : `When ${write.node} has acknowledged a write,`;
-  if (active.length > 0) search.note(stepNote, `${moment} ${describeEnds(active)}.`);
+  if (active.length > 0) search.note(stepNote, { text: `${moment} ${describeEnds(active)}.` });
   await disruptions.end(active);
   await disruptions.settle();
   load.stop();

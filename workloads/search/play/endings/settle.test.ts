@@ -58,7 +58,7 @@ describe('an idle follower', () => {
   it('may take until the limit', async () => {
     const group = lagging(seconds(55));
     expect(await anomaliesAfter(group, awaitFollowers(group.round))).toEqual([]);
-    expect(group.round.search.tally.of('audits', 'of progress')).toBe(1);
+    expect(group.round.search.tally.of('audits', 'progress')).toBe(1);
   });
 
   it('need not if it is no member', async () => {

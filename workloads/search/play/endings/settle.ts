@@ -71,12 +71,12 @@ async function pollFollowers(round: RoundState, limit: Nanos): Promise<void> {
     const leader = await leaders.awaitAmong(presentNodes(round), generation.replicas?.servesWithin ?? 0);
     // A new leader may lack what its predecessor had not committed.
     needed = Math.min(needed, (leader === undefined ? undefined : await progressOf(leader)) ?? needed);
-    if (leader === undefined || !Number.isFinite(needed)) return tally.count('audits', 'of progress without a leader');
+    if (leader === undefined || !Number.isFinite(needed)) return tally.count('audits', 'progressWithoutLeader');
     const reached = await Promise.all(behind.map(progressOf));
     const positions = new Map(behind.map((node, index) => [node, reached[index]]));
     behind = behind.filter((node) => !hasExited(search, node) && (positions.get(node) ?? -1) < needed);
     const [node] = behind;
-    if (node === undefined) return tally.count('audits', 'of progress');
+    if (node === undefined) return tally.count('audits', 'progress');
     if (now() - from > margin * limit) {
       const position = positions.get(node) === undefined ? 'reported no progress' : `stayed at ${positions.get(node)}`;
       const seen = `${node} ${position}, although the leader ${leader} was at ${needed} and nothing new was written`;

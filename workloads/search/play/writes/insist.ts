@@ -37,6 +37,8 @@ async function endUnpromisedDelay(round: RoundState): Promise<boolean> {
   round.slowLinks = undefined;
   await slowLinks.heal();
   const reason = '`toleratedDelay` does not cover it';
-  search.note(stepNote, `No write succeeds, so the delay of ${formatDuration(slowLinks.by)} ends: ${reason}.`);
+  search.note(stepNote, {
+    text: `No write succeeds, so the delay of ${formatDuration(slowLinks.by)} ends: ${reason}.`,
+  });
   return true;
 }
