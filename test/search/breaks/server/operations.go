@@ -215,7 +215,7 @@ func poll(from int) any {
 	return page
 }
 
-// A broken hook loses the data. The others have nothing to do here, because the members never change.
+// A broken hook loses the data. Those without a case have nothing to do here.
 func performHook(request Request) (any, error) {
 	if breaks(request.Name) {
 		if _, err := change(state.deletions()...); err != nil {
@@ -226,6 +226,8 @@ func performHook(request Request) (any, error) {
 	switch request.Name {
 	case "trim":
 		return replicate(&Command{Do: "trim", Input: request.Input})
+	case "leave", "join":
+		return replicate(&Command{Do: request.Name, Key: decode[string](request.Input)})
 	case "rebuild":
 		isRebuilding = true
 		sleep(50 * time.Millisecond)

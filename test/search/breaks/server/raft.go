@@ -1,4 +1,5 @@
-// Raft with pre-vote and a check of the quorum, but without snapshots or changes of members. One node is a group too.
+// Raft with pre-vote and a check of the quorum, but without snapshots. One node is a group too.
+// A removed member keeps its vote, and only gives up the lead.
 package main
 
 import (
@@ -132,6 +133,10 @@ func tick() {
 		case leads && !hasQuorum() && !breaks("stepDownWithin") && !breaks("fenced"):
 			leads = false
 			postpone()
+		case leads && state.removed == self:
+			if peer := peers[rand.Intn(len(peers))]; match[peer] == len(entries)-1 {
+				call(peer, "/raft/campaign", Message{Term: term})
+			}
 		case !leads && time.Now().After(dueAt):
 			campaign(!breaks("stableLeader"))
 		}

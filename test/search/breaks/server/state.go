@@ -43,6 +43,8 @@ type State struct {
 	// The offset of the first record that has not been removed.
 	start   int
 	results map[string]any
+	// At most one member is out at a time.
+	removed string
 }
 
 var (
@@ -87,6 +89,15 @@ func (state *State) perform(command Command, version int) any {
 			state.start = max(state.start, len(state.records)-retains)
 		}
 		return len(state.records) - 1
+	case "leave":
+		if state.removed == "" {
+			state.removed = command.Key
+		}
+		return state.removed == command.Key
+	case "join":
+		if state.removed == command.Key {
+			state.removed = ""
+		}
 	case "trim":
 		offset, _ := strconv.Atoi(string(command.Input))
 		state.start = max(state.start, min(offset, len(state.records)))
