@@ -25,7 +25,7 @@ test('the same client without retries passes, and the lost answers are told and 
   const errors = history.operations.filter(({ completion }) => completion.type !== 'ok');
   expect(valid).toBe('valid');
   expect(errors.length).toBeGreaterThan(0);
-  expect(searchCoverageOf(history)?.counts.seen).toEqual({ 'lost answers': errors.length });
+  expect(searchCoverageOf(history)?.counts.effects).toEqual({ 'lost answers': errors.length });
   expect(Object(history.events.find(({ name }) => name === stepNote)?.data).text).toContain(
     '20% of the answers to clients are lost',
   );
