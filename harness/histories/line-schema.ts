@@ -54,6 +54,7 @@ const evidence = listOf(
     nothingToDo: optional(oneOf(true)),
     affected: optional(count),
     torn: optional(oneOf(true)),
+    isPartial: optional(oneOf(true)),
     isUnstaged: optional(oneOf(true)),
   }),
 );

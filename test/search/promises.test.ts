@@ -1,5 +1,5 @@
 /** What `survives` adds to the tests of a workload. */
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { httpClient } from '../../api/index.ts';
 import type { Json } from '../../harness/core/model/types.ts';
 import { untestedOf } from '../../harness/core/model/verdict.ts';
@@ -67,14 +67,28 @@ it('those power cuts tear no write', async () => {
   expect(valid).toBe('valid');
 });
 
-it.each([
-  [false, /\(0 kept, 0 torn/],
-  [true, /\([1-9]\d* kept|[1-9]\d* torn/],
-])('with `repairsTornWrites: %s`, a plain power cut of the search leaves %s', async (repairsTornWrites, kept) => {
-  const flaws = [{ on: 'start', does: 'never syncs', repeats: true }];
-  const cut = roundOf([2000, 'any', { do: 'fault', kind: 'power', choice: 0 }], [100, 'all', { do: 'return' }]);
-  const { history } = await play(storeWith(flaws, { survives: 'power-loss', repairsTornWrites }), cut);
-  expect(history.faults.find(({ nemesis }) => nemesis === 'power')?.struck[0]?.how).toMatch(kept);
+describe('without `repairsTornWrites`', () => {
+  const neverSyncs = { on: 'start', does: 'never syncs', repeats: true };
+  const back = [100, 'all', { do: 'return' }] as const;
+  const clean = roundOf([0, 'any', { do: 'fault', kind: 'power', choice: 0 }], back);
+  const busy = roundOf([2000, 'any', { do: 'fault', kind: 'power', choice: 0 }], back);
+
+  it('a plain power cut still tears a write, and the store may refuse to start', async () => {
+    const { history, anomalies, exemptions } = await play(storeWith([neverSyncs], { survives: 'power-loss' }), busy);
+    expect(history.faults.find(({ nemesis }) => nemesis === 'power')?.struck[0]).toMatchObject({ isPartial: true });
+    expect(anomalies).toEqual([]);
+    expect(exemptions).toHaveProperty(['damaged-node']);
+  });
+
+  it('that refusal fails if the store has promised the repair', async () => {
+    const service = storeWith([neverSyncs], { survives: 'power-loss', repairsTornWrites: true });
+    expect((await play(service, busy)).anomalies).toContain('no-recovery');
+  });
+
+  it('a store must start after a power cut that has torn nothing', async () => {
+    const service = storeWith([{ on: 'restart', does: 'exits' }], { survives: 'power-loss' });
+    expect((await play(service, clean)).anomalies).toContain('no-recovery');
+  });
 });
 
 it('one power cut in a short test shows that a store never syncs, whatever the seed', async () => {

@@ -41,6 +41,7 @@ function isOfDamagedNode({ at, node }: NodeEvent, history: History, { steps }: E
   const before = {
     ...history,
     faults: history.faults.filter(({ from }) => from <= at),
+    events: history.events.filter((event) => event.at <= at),
     operations: history.operations.filter(({ calledAt }) => calledAt <= at),
   };
   return [steps.mayRefuse?.(before), steps.mayStayDown?.(before)].flat().includes(node);

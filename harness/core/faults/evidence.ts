@@ -7,8 +7,13 @@ export function allOf(parts: readonly Evidence[], separator: string): Evidence {
   if (acted.length === 0) return { took: false, how, nothingToDo: true };
   const counts = acted.flatMap(({ affected }) => affected ?? []);
   const affected = counts.length > 0 && { affected: counts.reduce((sum, count) => sum + count, 0) };
-  const whole = { took: acted.every(({ took }) => took), how, ...affected };
-  return acted.some(({ torn }) => torn) ? { ...whole, torn: true } : whole;
+  return {
+    took: acted.every(({ took }) => took),
+    how,
+    ...affected,
+    ...(acted.some(({ torn }) => torn) && { torn: true }),
+    ...(acted.some(({ isPartial }) => isPartial) && { isPartial: true }),
+  };
 }
 
 /** The evidence of a `stall`. Without a connection it has nothing to do. */

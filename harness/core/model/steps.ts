@@ -42,8 +42,6 @@ export interface Steps {
    * gave up, and a shrunk script, so it may rely only on the history.
    */
   recover?(controls: RecoveryControls): Promise<void>;
-  /** A power cut of simulated programs loses all unsynced data, because the service need not start on a part of a record. */
-  readonly tearsNoWrite?: boolean;
   /** The nodes that may refuse to work after the faults of this history. Default: those whose files were damaged. */
   mayRefuse?(history: History): readonly NodeId[];
   /** The nodes that may exit or stay down after the faults of this history, while the others must serve. Default: none. */

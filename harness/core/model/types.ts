@@ -134,6 +134,8 @@ export interface Evidence {
   readonly affected?: number;
   /** For a power cut: it left only a part of a write on the disk. */
   readonly torn?: true;
+  /** For a power cut: it kept some of the unsynced data and lost the rest, so a record may be incomplete. */
+  readonly isPartial?: true;
   /** A fault with several steps never got to its last. */
   readonly isUnstaged?: true;
 }

@@ -97,8 +97,6 @@ export interface WorldOptions extends TrialProbes {
   readonly hasHostClocks?: boolean;
   /** The first power cut of simulated programs then loses all unsynced data, since a short test may have no other. Default: false. */
   readonly checksLosses?: boolean;
-  /** See `Steps.tearsNoWrite`. Default: false. */
-  readonly tearsNoWrite?: boolean;
   /** Simulator only. */
   readonly rules?: Rules;
   /** Path prefix for node output: `n1` logs to `<logs>.n1.log`. Containers only. */

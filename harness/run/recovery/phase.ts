@@ -46,7 +46,7 @@ interface Phase extends RecoveryPlan {
   readonly controls: StepControls;
   readonly patience: Patience;
   /** The nodes whose files were damaged in a way that they need not repair. */
-  readonly mayRefuse: readonly NodeId[];
+  mayRefuse(): readonly NodeId[];
   /** See `Steps.mayStayDown`. */
   readonly mayStayDown: readonly NodeId[];
 }
@@ -92,7 +92,7 @@ export async function playRecovery(plan: RecoveryPlan, controls: StepControls): 
   if (plan.steps !== undefined) void noteHostStalls(controls);
   const patience = createPatience(controls.cluster);
   const mayStayDown = plan.steps?.mayStayDown?.(controls.soFar()) ?? [];
-  const phase = { ...plan, controls, patience, mayStayDown, mayRefuse: mayRefuse(controls.soFar()) };
+  const phase = { ...plan, controls, patience, mayStayDown, mayRefuse: () => mayRefuse(controls.soFar()) };
   let outcome: RecoveryOutcome = { result: 'recovered' };
   try {
     await awaitNodes(phase);
@@ -147,7 +147,7 @@ async function mustServe(
   ...[invocationOf, isServed = isOk, lacks]: Parameters<RecoveryControls['mustServe']>
 ): Promise<Operation> {
   const { clientNodes, send, sleep, skipsIdleTime } = phase.controls;
-  const deadline = phase.patience.deadlineIn(phase.mayRefuse.length > 0 ? limitAfterDamage : phase.limit);
+  const deadline = phase.patience.deadlineIn(phase.mayRefuse().length > 0 ? limitAfterDamage : phase.limit);
   const attempts: Operation[] = [];
   for (;;) {
     const isLast = deadline.hasPassed();
@@ -176,8 +176,8 @@ function endUnserved(
       ? (lacks ?? `it returned ${truncate(JSON.stringify(completion.output), maxAnswerLength)}`)
       : commonestError(attempts);
   const problem = `\`${action}\` kept failing (${error})`;
-  if (phase.mayRefuse.length > 0) {
-    throw new LegalRefusal(`${problem} after damage to the files of ${phase.mayRefuse.join(', ')}`);
+  if (phase.mayRefuse().length > 0) {
+    throw new LegalRefusal(`${problem} after damage to the files of ${phase.mayRefuse().join(', ')}`);
   }
   requireFairWait(phase, deadline, problem);
   const key = attempts.every((attempt) => attempt.key === last.key) ? last.key : undefined;
@@ -217,7 +217,7 @@ function finalExitOf(history: History, node: NodeId): NodeEvent | undefined {
 }
 
 function mustRun({ controls, mayRefuse, mayStayDown, acceptedCrashes = [] }: Phase, node: NodeId): boolean {
-  if (mayRefuse.includes(node) || mayStayDown.includes(node)) return false;
+  if (mayRefuse().includes(node) || mayStayDown.includes(node)) return false;
   const history = controls.soFar();
   const exit = finalExitOf(history, node);
   if (exit === undefined) return true;

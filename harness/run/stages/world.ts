@@ -30,7 +30,7 @@ export async function startWorld({ config, secrets, roles, plan, header, recorde
       codeWatch: config.codeWatch,
       stop: config.stop,
     }),
-    ...defined({ checksLosses: plan.checksLosses, tearsNoWrite: scenario.steps?.tearsNoWrite }),
+    ...defined({ checksLosses: plan.checksLosses }),
     // It injects no nemesis, but its stubs must record their requests as under steps.
     ...(config.test?.explore?.tracesStore && { tracesStore: true, laterNemeses: [] }),
   });

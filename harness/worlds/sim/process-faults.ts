@@ -44,7 +44,7 @@ export function processFaults<H extends Host>(
     const loss = host.holdDown(how, tears);
     const details = after(loss);
     const evidence = { took: !host.up(), how: `${before} → ${status(host)}${details === '' ? '' : `; ${details}`}` };
-    return loss !== undefined && loss.torn > 0 ? { ...evidence, torn: true } : evidence;
+    return { ...evidence, ...(loss && leftoversOf(loss)) };
   };
   const noDetails = (): string => '';
 
@@ -123,6 +123,11 @@ export function release(host: Host): Evidence {
 
 /** A crash during startup is not a failed heal. It is recorded in the history and checked there. */
 const statusAfterStart = (host: Host): string => (host.up() ? status(host) : 'crashed during startup');
+
+function leftoversOf({ survived, torn, vanished }: PowerLoss): Pick<Evidence, 'torn' | 'isPartial'> {
+  if (torn > 0) return { torn: true, isPartial: true };
+  return survived > 0 && vanished > 0 ? { isPartial: true } : {};
+}
 
 const describeLoss = (loss: PowerLoss | undefined): string =>
   loss === undefined

@@ -36,7 +36,7 @@ export interface ContractDefinition<Promises> {
   candidates?(given: Given<Promises>, history: History): readonly Candidate[];
   /** See `Steps.recover`. */
   recover(controls: RecoveryControls, given: Given<Promises>): Promise<void>;
-  /** See `Steps.mayRefuse`. Default: `unrepairedNodes`. */
+  /** See `Steps.mayRefuse`. Default: `refusingNodes`. */
   mayRefuse?(history: History, promises: Promises): readonly NodeId[];
   /** Gives a service with one node the pattern `crash-states`. */
   store?(given: Given<Promises>): StorePlan;

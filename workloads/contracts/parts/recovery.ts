@@ -1,10 +1,11 @@
 /** Reports whether a service worked again at the end of a scenario, and says when it may refuse to. */
 
+import { isRecent } from '#harness/core/exemptions/disturbances';
 import { damagedNodes } from '#harness/core/measure/deaths';
 import { formatCount } from '#harness/core/measure/format';
 import { recoveryAnomalies } from '#harness/core/measure/no-recovery';
 import { type RecoveryOutcome, recoveryNote } from '#harness/core/model/steps';
-import type { History, NodeId } from '#harness/core/model/types';
+import type { Fault, History, NodeId } from '#harness/core/model/types';
 import { abstained, type Checker, invalid, measured, unknown, valid } from '#harness/core/model/verdict';
 import { longOutage } from '#workloads/search/long-outage';
 import { settling } from '#workloads/search/unsettled';
@@ -16,13 +17,31 @@ import { explainedByStall } from './time/busy-host.ts';
 
 const name = 'restart';
 
-export const repairsTornWrites = (promises: object): boolean =>
+const repairsTornWrites = (promises: object): boolean =>
   'repairsTornWrites' in promises && promises.repairsTornWrites === true;
 
 /** The nodes with a damaged file or a torn write that no promise covers. */
 export function unrepairedNodes(history: History, promises: object): readonly NodeId[] {
   const torn = repairsTornWrites(promises) ? [] : injected(history, 'torn-write').flatMap(({ nodes }) => nodes);
   return [...new Set([...damagedNodes(withoutToleratedDamage(history, promises)), ...torn])];
+}
+
+/** Those, and the nodes that have not got over a power cut which happened to tear a write. Any other node must. */
+export function refusingNodes(history: History, promises: object): readonly NodeId[] {
+  const cuts = repairsTornWrites(promises)
+    ? []
+    : history.faults.filter(({ struck }) => struck.some(({ isPartial }) => isPartial));
+  const refusing = cuts.flatMap((cut) => cut.nodes.filter((node) => refusesSince(cut, node, history)));
+  return [...new Set([...unrepairedNodes(history, promises), ...refusing])];
+}
+
+/** It has exited, or has served nothing in all its time to recover. In a group, a follower may serve nothing by design. */
+function refusesSince(cut: Fault, node: NodeId, { header, operations, events }: History): boolean {
+  const asked = operations.filter((one) => one.node === node && one.calledAt > cut.from);
+  if (asked.some(isOk)) return false;
+  if (events.some((event) => event.node === node && event.kind === 'crashed' && isRecent(cut, event.at))) return true;
+  const deadline = (cut.until ?? Number.POSITIVE_INFINITY) + (header.load?.recoverWithin ?? 0);
+  return header.nodes.length === 1 && asked.some(({ calledAt }) => calledAt > deadline);
 }
 
 export const recovered: Checker = {

@@ -13,7 +13,7 @@ import { smallerMoves } from '#workloads/search/moves';
 import { type ContractDefinition, functionNameOf, type Given, type Plan } from '../definition.ts';
 import { damagedMinority, withoutToleratedDamage } from '../minority.ts';
 import { usableResults } from '../perform.ts';
-import { recovered, repairsTornWrites, servesAfterRounds, settlesAfterRounds, unrepairedNodes } from '../recovery.ts';
+import { recovered, refusingNodes, servesAfterRounds, settlesAfterRounds } from '../recovery.ts';
 import { onBusyHost } from '../time/busy-host.ts';
 import { triesCandidates, withValidProposal } from '../unpromised.ts';
 import { measuredPromises, soughtEvidence } from './evidence.ts';
@@ -48,8 +48,7 @@ export function scenarioOf<Promises extends object>(
     .map((rule) => withValidProposal(proving(adaptRule(onBusyHost(rule))), definition, given))
     .map((rule) => (shows.includes(rule.name) ? rule : unprinted(rule)));
   const timesOutages = rules.some(({ name }) => name === 'majority');
-  const mayRefuse = (history: History): readonly NodeId[] =>
-    (definition.mayRefuse ?? unrepairedNodes)(history, promises);
+  const mayRefuse = (history: History): readonly NodeId[] => (definition.mayRefuse ?? refusingNodes)(history, promises);
   const recover = (controls: RecoveryControls): Promise<void> => definition.recover(controls, given);
   const situation = situationWith((history) => [
     ...soughtEvidence(history, needsAnswer),
@@ -73,8 +72,6 @@ export function scenarioOf<Promises extends object>(
       nemeses,
       run: steps,
       recover,
-      // A contract with its own rule for refusals knows what a power cut may leave.
-      tearsNoWrite: definition.mayRefuse === undefined && !repairsTornWrites(promises),
       mayRefuse,
       mayStayDown: (history) => damagedMinority(history, promises),
       rules,

@@ -13,7 +13,7 @@ import { nemesesOfReplicas, nemesesOfSearch, smallerMoves } from '#workloads/sea
 import { exceptUnprovenTerms } from '../../consensus/rules/terms.ts';
 import { damagedMinority, nemesesOfDamage } from '../minority.ts';
 import { hashesOf } from '../promises.ts';
-import { recovered, repairsTornWrites, servesAfterRounds, settlesAfterRounds, unrepairedNodes } from '../recovery.ts';
+import { recovered, refusingNodes, servesAfterRounds, settlesAfterRounds } from '../recovery.ts';
 import { defaultDuration, generatedHistories } from '../search.ts';
 import { keptValues } from './kept-values.ts';
 import { promisesOf } from './promises.ts';
@@ -28,7 +28,7 @@ export function workloadPattern(service: SearchedService, load: Scenario): Omit<
   const promises = promisesOf(service);
   const { liveness: _, varied: __, ...shared } = load;
   const recoverWithin = load.recoverWithin || usualRecoveryTime;
-  const mayRefuse = (history: History): readonly NodeId[] => unrepairedNodes(history, promises);
+  const mayRefuse = (history: History): readonly NodeId[] => refusingNodes(history, promises);
   const scenario: Scenario = {
     ...shared,
     recoverWithin,
@@ -63,7 +63,6 @@ export function workloadPattern(service: SearchedService, load: Scenario): Omit<
       isOpenEnded: true,
       hasEpisodes: true,
       smallerMoves,
-      tearsNoWrite: !repairsTornWrites(promises),
       mayRefuse,
       mayStayDown: (history) => damagedMinority(history, promises),
     },

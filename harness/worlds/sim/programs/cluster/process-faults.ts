@@ -32,7 +32,6 @@ interface Parts extends Pick<Cluster, 'inspect'> {
   readonly clients: Clients;
   /** See `WorldOptions`. */
   readonly checksLosses: boolean;
-  readonly tearsNoWrite: boolean;
   serviceOf(id: NodeId): Service;
 }
 
@@ -78,7 +77,7 @@ export function programFaults(parts: Parts): FaultTable & Pick<Cluster, 'restart
 
   let mayTear = !parts.checksLosses;
   const cutPower: typeof power = (fault) => {
-    const cut = mayTear && !parts.tearsNoWrite ? fault : { ...fault, tears: false as const };
+    const cut = mayTear ? fault : { ...fault, tears: false as const };
     mayTear = true;
     return power(cut);
   };
