@@ -8,6 +8,7 @@
 import { execFileSync } from 'node:child_process';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { sumBy } from 'es-toolkit';
 import type { SuiteResult } from '../api/index.ts';
 import { historyOf } from '../checkers/lib/history.fixture.ts';
 import { TraceBuilder, upTo } from '../harness/core/disks/disks.fixture.ts';
@@ -39,8 +40,8 @@ const words = [program, 'run', 'service/crash-states', '--seed', '1', '--json'];
 const result: SuiteResult = JSON.parse(execFileSync(process.execPath, words, { cwd: project, encoding: 'utf8' }));
 const points = result.findings.flatMap(({ flaws }) => flaws).flatMap(({ sweep }) => sweep?.points ?? []);
 const crashes = points.filter(({ fault }) => fault !== 'disk-full');
-const states = crashes.reduce((sum, point) => sum + (point.states?.tried ?? 0), 0);
-const seconds = crashes.reduce((sum, { milliseconds = 0 }) => sum + milliseconds / 1000, 0);
+const states = sumBy(crashes, (point) => point.states?.tried ?? 0);
+const seconds = sumBy(crashes, ({ milliseconds = 0 }) => milliseconds / 1000);
 console.log(
   `bbolt: ${states} states in ${seconds.toFixed(1)} s, ${(states / seconds).toFixed(1)} a second. The whole run took ${(result.milliseconds / 1000).toFixed(1)} s.`,
 );

@@ -10,9 +10,11 @@
  * To reproduce a failure, pass `1 0 <seed> 0`, or `0 0 <seed> 1` for the last kind. A seed gives the same history for any
  * number of processes.
  */
+
 import { fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
+import { sumBy } from 'es-toolkit';
 import {
   compareLarge,
   compareSmall,
@@ -81,7 +83,7 @@ async function lead(): Promise<void> {
   if (failures.length > 0 || codes.some((code) => code !== 0)) process.exitCode = 1;
 
   function progress(): void {
-    const sum = (of: (tally: Tally) => number): number => tallies.reduce((total, tally) => total + of(tally), 0);
+    const sum = (of: (tally: Tally) => number): number => sumBy(tallies, (tally) => of(tally));
     const line = [
       `${sum((tally) => tally.small)} small (${sum((tally) => tally.decided)} also decided by a fast path)`,
       `${sum((tally) => tally.large)} larger (${sum((tally) => tally.passed)} skipped)`,

@@ -6,8 +6,10 @@
  *
  * Runs per detection include all runs of the searches that found nothing.
  */
+
 import { parseArgs } from 'node:util';
 import Table from 'cli-table3';
+import { sumBy } from 'es-toolkit';
 import { type Overrides, scenarioOf, seedOf } from '../harness/run/run-config.ts';
 import { createMutator } from '../harness/suite/search/corpus.ts';
 import { createPool, defaultWorkers } from '../harness/suite/workers/pool.ts';
@@ -70,8 +72,7 @@ try {
   if (values.flaw === undefined) {
     const flaw = 'commit-old-term';
     const [random, guided] = [await searchAll('verify', flaw, false), await searchAll('verify', flaw, true)];
-    const mean = (all: readonly Searched[]): string =>
-      (all.reduce((sum, { paths }) => sum + paths, 0) / all.length).toFixed(1);
+    const mean = (all: readonly Searched[]): string => (sumBy(all, ({ paths }) => paths) / all.length).toFixed(1);
     console.log(`paths covered by the reference after ${tries} runs: ${mean(random)} random, ${mean(guided)} guided`);
   }
 } finally {
@@ -80,7 +81,7 @@ try {
 
 function cellsOf(all: readonly Searched[]): string[] {
   const found = all.filter((search) => search.found).length;
-  const runs = all.reduce((sum, search) => sum + search.runs, 0);
+  const runs = sumBy(all, (search) => search.runs);
   return [`${found} of ${all.length}`, found === 0 ? `over ${runs}` : (runs / found).toFixed(0)];
 }
 

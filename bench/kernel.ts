@@ -8,14 +8,16 @@
  *
  * `--output` prints what the failed tests printed, and `--linux` what the tests printed on Linux.
  */
+
 import { parseArgs } from 'node:util';
+import { sum } from 'es-toolkit';
 import { assert } from '../harness/core/util/errors.ts';
 import { prepareFiles } from './kernel/files.ts';
 import { readKnown } from './kernel/known.ts';
 import { inSimulator, onLinux } from './kernel/places.ts';
 import type { Result } from './kernel/results.ts';
 import { suites } from './kernel/suites.ts';
-import { printTable, sum } from './shared/table.ts';
+import { printTable } from './shared/table.ts';
 
 type Verdict = 'passed' | 'gap' | 'listed' | 'unexplained';
 

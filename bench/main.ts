@@ -21,7 +21,7 @@ if (names.includes(name)) {
 
 function programOf(benchmark: string): string[] {
   const source = `bench/${benchmark}.ts`;
-  if (benchmark !== 'simulator' && benchmark !== 'contracts') return ['--import', import.meta.resolve('tsx'), source];
+  if (benchmark !== 'contracts') return ['--import', import.meta.resolve('tsx'), source];
   // `tsx` sets the name of every closure that it creates, which slows the simulator by a third.
   const outfile = `.pitchpole/bench/${benchmark}.mjs`;
   buildSync({ entryPoints: [source], outfile, bundle: true, packages: 'external', platform: 'node', format: 'esm' });

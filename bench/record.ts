@@ -2,6 +2,7 @@
  * How `record` scales with a test suite, against a server in this process. Each test has ten requests, and each flow ten writes.
  * The time should follow the number of distinct flows, and hardly that of the tests.
  */
+import { sumBy } from 'es-toolkit';
 import { personAt, serve } from '../harness/applications/record/server.fixture.ts';
 import { recordInProcess } from '../harness/applications/record/testing.ts';
 import { runSuite, tracker } from '../harness/applications/record/tracker.fixture.ts';
@@ -18,7 +19,7 @@ async function measure(tests: number, shapes: number, baseline?: number): Promis
   close();
   server.close();
   if (errors.length > 0 || flows.length !== shapes) process.exitCode = 1;
-  const replays = flows.reduce((sum, flow) => sum + flow.replays, 0);
+  const replays = sumBy(flows, (flow) => flow.replays);
   const ratio = (seconds / (baseline ?? seconds)).toFixed(1);
   console.log(
     `${tests} tests of ${shapes} shapes: ${flows.length} flows, ${replays} replays, ${seconds.toFixed(1)} s (×${ratio})`,

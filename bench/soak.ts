@@ -8,8 +8,10 @@
  * Ctrl-C waits for the current runs, and the same command resumes from the results file. Verdicts are printed but do not
  * affect the exit code, because wiped and corrupted disks can destroy the data of a majority.
  */
+
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { sum, sumBy } from 'es-toolkit';
 import { formatDuration } from '../harness/core/measure/format.ts';
 import { createRandom } from '../harness/core/util/random.ts';
 import { connectEngine, requireEngine } from '../harness/worlds/docker/engine/engine.ts';
@@ -82,7 +84,7 @@ function killMoment(number: number): number | undefined {
   const killed = outcomes.filter((outcome) => outcome.killed).length;
   if (killed + killing >= Math.floor((number + killedShare / 2) / killedShare)) return undefined;
   const whole = outcomes.filter((outcome) => !outcome.killed).slice(-20);
-  const typical = whole.length === 0 ? firstGuessMs : whole.reduce((sum, { lasted }) => sum + lasted, 0) / whole.length;
+  const typical = whole.length === 0 ? firstGuessMs : sumBy(whole, ({ lasted }) => lasted) / whole.length;
   return 50 + random.split(`kill:${number}`).unit() * typical;
 }
 
@@ -115,8 +117,7 @@ async function conclude(): Promise<void> {
   const [dirty, broken] = [count(({ left }) => left.length > 0), count((outcome) => outcome.broken !== undefined)];
   const killed = outcomes.filter((outcome) => outcome.killed);
   const whole = outcomes.filter((outcome) => !outcome.killed);
-  const mean = (numbers: readonly number[]): string =>
-    seconds(numbers.reduce((sum, number) => sum + number, 0) / Math.max(1, numbers.length));
+  const mean = (numbers: readonly number[]): string => seconds(sum(numbers) / Math.max(1, numbers.length));
   console.log(
     [
       `${outcomes.length} of ${runs} schedules, ${outcomes.length - already} of them now in ${((performance.now() - began) / 60_000).toFixed(1)} min`,

@@ -7,12 +7,14 @@
  *
  *   npm run bench -- trials [CONFIG] [--target service] [--seeds 20] [--against BUILT_CLONE]
  */
+
 import { once } from 'node:events';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
+import { sumBy } from 'es-toolkit';
 import type { ProgramHits } from '../harness/core/model/world.ts';
 import { assert } from '../harness/core/util/errors.ts';
 import { noEffort } from '../harness/suite/trials/budget.ts';
@@ -49,7 +51,7 @@ for (let seed = 1; seed <= seeds; seed++) {
   currentMs += now.cpuMs;
   equal += Number(now.run.hash !== undefined && now.run.hash === before.run.hash);
 }
-const reached = hits.reduce((sum, { functions }) => sum + functions.length, 0);
+const reached = sumBy(hits, ({ functions }) => functions.length);
 const times = `${(currentMs / baselineMs).toFixed(3)} times the baseline's CPU time of ${(baselineMs / 1000).toFixed(1)} s`;
 console.log(`${equal} of ${seeds} hashes are the same. ${reached} functions were reached, in ${times}.`);
 process.exit(equal === seeds || values.against !== undefined ? 0 : 1);
@@ -93,5 +95,5 @@ function cpuMs(): number {
   const fields = readFileSync('/proc/self/stat', 'utf8')
     .replace(/^.*\) /, '')
     .split(' ');
-  return 10 * fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks), 0);
+  return 10 * sumBy(fields.slice(11, 15), (ticks) => Number(ticks));
 }

@@ -1,6 +1,7 @@
 /** Asks git which lines differ from another branch or commit. */
-import { execFileSync } from 'node:child_process';
+
 import { resolve } from 'node:path';
+import { execaSync } from 'execa';
 import { HarnessError } from '../harness/core/util/errors.ts';
 
 /** The branches to compare with by default. */
@@ -19,12 +20,7 @@ export interface ChangedLines {
  */
 export function changedLines(folder: string, ref?: string): ChangedLines {
   const git = (...args: readonly string[]): string =>
-    execFileSync('git', args, {
-      cwd: folder,
-      encoding: 'utf8',
-      stdio: ['ignore', 'pipe', 'pipe'],
-      maxBuffer: 2 ** 30,
-    });
+    execaSync('git', args, { cwd: folder, stdin: 'ignore', maxBuffer: 2 ** 30 }).stdout;
   const isKnown = (name: string): boolean => {
     try {
       git('rev-parse', '--verify', '--quiet', '--end-of-options', `${name}^{commit}`);

@@ -1,4 +1,5 @@
 /** `pitchpole run` with steps files: plays each on fresh clusters, with one seed after another. */
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import type { Context } from '../controller/context.ts';
 import { findPattern, openProject, type Project, withNodes } from '../controller/lookup.ts';
 import { resolveSettings } from '../controller/options/options.ts';
@@ -8,7 +9,7 @@ import { inChosenWorld } from '../controller/running/simulated-services.ts';
 import { parseSteps, type StepsFile } from '../controller/steps/read.ts';
 import { HarnessError } from '../harness/core/util/errors.ts';
 import { shellWord } from '../harness/core/util/shell.ts';
-import { decodeText } from '../harness/histories/formats/decode.ts';
+import { withNewlines } from '../harness/histories/formats/decode.ts';
 import { readBytes } from './files.ts';
 import { refuseWorld } from './replay/refusals.ts';
 
@@ -40,7 +41,7 @@ export async function runStepsFiles(context: Context, files: readonly string[], 
   const project = await openProject(context.folder, flags.config);
   const read = files.map((file) => {
     const bytes = readBytes(context.folder, file, 'Give the path of a steps file.');
-    return { file, steps: parseSteps(decodeText(bytes, file), file) };
+    return { file, steps: parseSteps(withNewlines(legacyHookDecode(bytes)), file) };
   });
   for (const { file, steps } of read) refuseTest(project, file, steps);
   const codes: number[] = [];

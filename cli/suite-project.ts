@@ -1,7 +1,8 @@
 /** The project for a command after `--`: one service, from the config file or the Compose file, with that command as its suite. */
 
 import { existsSync } from 'node:fs';
-import { delimiter, resolve } from 'node:path';
+import { resolve } from 'node:path';
+import which from 'which';
 import { buildRegistry } from '../controller/build-registry.ts';
 import type { Context } from '../controller/context.ts';
 import { allPatterns, filterNames, type Project } from '../controller/lookup.ts';
@@ -81,9 +82,9 @@ function composeService(
   if (files === undefined) {
     const names = filterNames(registry);
     const stray = command.find((word) => !names.includes(word)) ?? '';
-    const isProgram = ['.', ...(context.variables.PATH ?? '').split(delimiter)].some((folder) =>
-      existsSync(resolve(context.folder, folder, stray)),
-    );
+    const isProgram =
+      existsSync(resolve(context.folder, stray)) ||
+      which.sync(stray, { path: context.variables.PATH, nothrow: true }) !== null;
     const hint = 'Name the Compose file with --compose, or define the service in a config file.';
     throw new HarnessError({
       code: 'no-match',

@@ -27,7 +27,7 @@ const contractLayer = { folders: ['core', 'service', ...parts], packages: ['zod'
  * `seeded` code may not use real clocks, timers or randomness. If two rows match a file, the later one applies.
  */
 const layers = [
-  { files: ['harness/core'], folders: [], packages: ['pure-rand/**', 'bson', 'hpack.js'], seeded: true },
+  { files: ['harness/core'], folders: [], packages: ['pure-rand/**', 'bson', 'hpack.js', 'shlex'], seeded: true },
   { files: ['harness/worlds/sim'], folders: ['core'], packages: ['node:v8', 'node:module', 'node:vm'], seeded: true },
   // These put real programs on simulated time, so they need the real clocks and modules that they replace.
   {
@@ -38,10 +38,13 @@ const layers = [
       '@balena/dockerignore',
       'acorn',
       'esbuild',
+      'execa',
       'get-tsconfig',
+      'http-parser-js',
       'resolve-pkg-maps',
       'tar-stream',
       'undici',
+      'which',
     ],
   },
   // The image of a Linux program comes from the engine.
@@ -50,14 +53,14 @@ const layers = [
     folders: ['core', 'common', 'programs', 'docker'],
     packages: ['node:*'],
   },
-  { files: ['harness/worlds/common'], folders: ['core'], packages: ['node:*'] },
+  { files: ['harness/worlds/common'], folders: ['core'], packages: ['node:*', 'dockerfile-ast'] },
   {
     files: ['harness/worlds/docker'],
     folders: ['core', 'common'],
-    packages: ['node:*', 'dockerode', 'execa', 'esbuild', 'node-forge'],
+    packages: ['node:*', 'dockerode', 'execa', 'esbuild', 'node-forge', 'tar-fs', 'tar-stream'],
   },
-  { files: ['harness/worlds/process'], folders: ['core', 'sim'], packages: ['node:*'] },
-  { files: ['harness/histories'], folders: ['core'], packages: ['node:*', 'zod'] },
+  { files: ['harness/worlds/process'], folders: ['core', 'sim'], packages: ['node:*', 'execa', 'which'] },
+  { files: ['harness/histories'], folders: ['core'], packages: ['node:*', '@exodus/bytes', 'zod'] },
   { files: ['harness/worlds/compose'], folders: ['core', 'docker'] },
   { files: ['harness/service'], folders: ['core', 'common'] },
   { files: ['harness/applications'], folders: ['core', 'common', 'service'] },
@@ -91,12 +94,21 @@ const layers = [
   {
     files: ['targets/packages'],
     folders: ['core', 'service', 'assembly', 'checkers', 'workloads'],
-    packages: ['node:*'],
+    packages: ['node:*', 'execa'],
   },
   { files: ['targets/programs'], folders: ['core', 'checkers'], packages: [] },
   { files: ['targets/systems'], folders: ['core', 'configuration', 'service', ...parts, 'mechanisms'] },
   { files: ['controller'], except: ['cli', 'api'] },
   { files: ['api'], except: ['cli'] },
+];
+
+/** All other code may use `es-toolkit`. The two checkers are packages without dependencies, and `mutate` loads the rest unbundled. */
+const withoutToolkit = [
+  'checkers/{porcupine,elle}',
+  'targets/mechanisms',
+  patternFiles[0],
+  'targets/compositions',
+  'targets/programs',
 ];
 
 const harnessFolders = [
@@ -160,9 +172,10 @@ function globOf(path) {
 }
 
 function rulesOf({ files, folders, except, never = [], packages, seeded }) {
-  const modules = packages
-    ? ['**', '!./**', '!../**', '!#*/**', ...packages.flatMap((name) => [`!${name}`, `!${name}/*`])]
-    : ['dockerode', 'execa', 'pitchpole'];
+  const allowed = packages?.concat(withoutToolkit.includes(files[0]) ? [] : 'es-toolkit');
+  const modules = allowed
+    ? ['**', '!./**', '!../**', '!#*/**', ...allowed.flatMap((name) => [`!${name}`, `!${name}/*`])]
+    : ['dockerode', 'pitchpole'];
   const later = topFolders.slice(topFolders.indexOf(files[0].split('/')[0]) + 1);
   const names = new Set([...(except ?? allFolders.filter((name) => !folders.includes(name))), ...later]);
   // An import from the root, such as `#harness/worlds/sim/…`, also names the folders that the layer itself is in.

@@ -7,11 +7,12 @@
  */
 
 import { faultStartText } from '../harness/core/measure/fault-times.ts';
+import { counted } from '../harness/core/measure/format.ts';
 import { firstFaultAt, type Interval, injectedFaults } from '../harness/core/measure/phases.ts';
 import type { Finding, RunResult } from '../harness/core/model/finding.ts';
 import type { Fault, History, Nanos, Operation } from '../harness/core/model/types.ts';
 import type { Anomaly, Comparison, Verdict } from '../harness/core/model/verdict.ts';
-import { durationText, faultText, plural, timestampText, visible } from './text.ts';
+import { durationText, faultText, timestampText, visible } from './text.ts';
 
 /** A fault this close to an operation still counts as coinciding with it. */
 const nearby: Nanos = 1_000_000_000;
@@ -139,14 +140,14 @@ function coincidence({ subjects, seenAt }: Timing, history: History): string {
   const [closest] = pairs.sort((a, b) => a.distance - b.distance);
   if (closest === undefined || closest.distance > nearby) {
     const when = `${subjects.length > 1 ? 'its operations, which ended' : last.name} at ${timestampText(last.to)}`;
-    const others = `${plural(faults.length, 'fault')} at ${faults.length === 1 ? 'another time' : 'other times'}`;
+    const others = `${counted(faults.length, 'fault')} at ${faults.length === 1 ? 'another time' : 'other times'}`;
     return `No fault was active within 1 s of ${when}.${faults.length === 0 ? '' : ` The ${others} may still have played a part.`}`;
   }
   const { subject, fault, sinceHeal, distance } = closest;
   const relation =
     distance === 0 ? 'coincided with' : `came ${durationText(distance)} ${sinceHeal > 0 ? 'after' : 'before'}`;
   const more = new Set(pairs.filter((pair) => pair.distance === 0 && pair.fault !== fault).map((pair) => pair.fault));
-  const also = more.size === 0 ? '' : ` ${plural(more.size, 'other fault')} coincided too.`;
+  const also = more.size === 0 ? '' : ` ${counted(more.size, 'other fault')} coincided too.`;
   const name = subject.name.charAt(0).toUpperCase() + subject.name.slice(1);
   return `${name} ${relation} the fault ${described(fault)}.${also}`;
 }

@@ -1,5 +1,6 @@
 /** Counts a run's outcomes by node, by action and by fault. It needs the whole history, of which a page has only a part. */
 
+import { sumBy } from 'es-toolkit';
 import { truncate } from '../harness/core/measure/format.ts';
 import { latencyOf, percentileOfSorted } from '../harness/core/measure/latency.ts';
 import { succeeded } from '../harness/core/measure/outcomes.ts';
@@ -100,7 +101,7 @@ function commonErrors(operations: readonly Operation[]): Tally['errors'] {
     error.slice(0, 2 * maxErrorLength).replace(/(HTTP \d{3})|[\da-f-]{16,}|\d+/g, (_, status = '#') => status);
   const kinds = [...groupBy(counts.keys(), kindOf).values()].map((similar) => {
     const text = visible(truncate(similar[0], maxErrorLength));
-    const count = similar.reduce((sum, error) => sum + (counts.get(error) ?? 0), 0);
+    const count = sumBy(similar, (error) => counts.get(error) ?? 0);
     return { text: similar.length === 1 ? text : `${text} (or similar)`, count };
   });
   return kinds.sort((a, b) => b.count - a.count).slice(0, maxErrors);

@@ -1,8 +1,8 @@
 /** Formats the results of claims for the terminal and the page. */
 
-import { formatCount } from '../harness/core/measure/format.ts';
+import { counted, formatCount } from '../harness/core/measure/format.ts';
 import { type ClaimStatus, claimStatuses, type EvaluatedClaim } from '../harness/core/model/experiments/claims.ts';
-import { plural, visible } from './text.ts';
+import { visible } from './text.ts';
 
 export const claimLabels: Readonly<
   Record<ClaimStatus, { readonly glyph: string; readonly word: string; readonly meaning: string }>
@@ -42,10 +42,10 @@ export function tallyText(claims: readonly EvaluatedClaim[]): string {
   const counts = claimStatuses.flatMap((status) => {
     const group = withStatus(claims, status);
     const experiments = countExperiments(group);
-    const suffix = experiments === 0 ? '' : ` (${plural(experiments, 'experiment')})`;
+    const suffix = experiments === 0 ? '' : ` (${counted(experiments, 'experiment')})`;
     return group.length === 0 ? [] : [`${formatCount(group.length)} ${claimLabels[status].word}${suffix}`];
   });
-  return `${plural(claims.length, 'claim')}: ${counts.join(', ')}`;
+  return `${counted(claims.length, 'claim')}: ${counts.join(', ')}`;
 }
 
 /** Groups the refuted claims by what is wrong, so that each error is reported once. */

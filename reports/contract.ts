@@ -1,12 +1,13 @@
 /** What the reporters say about a pattern that a service has from `implements`. */
 
 import { roundsBefore, storedRoundsOf } from '../harness/core/measure/episodes.ts';
+import { counted } from '../harness/core/measure/format.ts';
 import type { Finding } from '../harness/core/model/finding.ts';
 import type { Anomaly } from '../harness/core/model/verdict.ts';
 import { reproductionIn } from './entries.ts';
 import { firstAnomaly, runOf, testSentence, violationOf } from './model.ts';
 import { outcomeGlyphs } from './status.ts';
-import { plural, timestampText, visible } from './text.ts';
+import { timestampText, visible } from './text.ts';
 import { type Waterfall, waterfallOf } from './waterfall/rows.ts';
 
 /** One line for each scenario, including those that were skipped. Empty for any other pattern. */
@@ -69,5 +70,5 @@ function linesOf({ rows, leftOut }: Waterfall): string[] {
     const before = isOnlyRequest ? `${lines.pop()}  ↳ ` : `${isWrong ? '✕' : ' '}${start}  ${'  '.repeat(depth)}`;
     lines.push(`${before}${kind === 'fault' ? 'fault: ' : ''}${text}  ${end}`);
   }
-  return leftOut === 0 ? lines : [...lines, `  … ${plural(leftOut, 'more row')} in the report`];
+  return leftOut === 0 ? lines : [...lines, `  … ${counted(leftOut, 'more row')} in the report`];
 }

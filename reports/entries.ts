@@ -1,7 +1,7 @@
 /** Splits the result of a pattern into what every reporter lists: each distinct violation, and the points without a verdict. */
 
 import { storedRoundsOf } from '../harness/core/measure/episodes.ts';
-import { formatCount } from '../harness/core/measure/format.ts';
+import { counted, formatCount } from '../harness/core/measure/format.ts';
 import type { Finding, RunResult, SuiteResult, TestResult } from '../harness/core/model/finding.ts';
 import type { Anomaly } from '../harness/core/model/verdict.ts';
 import { isKnown } from '../harness/core/test/known.ts';
@@ -24,7 +24,7 @@ import {
 } from './model.ts';
 import { pointReplay, storedReplay } from './replay-command.ts';
 import type { DisplayStatus } from './status.ts';
-import { plural, sentence, visible } from './text.ts';
+import { sentence, visible } from './text.ts';
 
 export interface Entry {
   readonly status: DisplayStatus;
@@ -88,7 +88,7 @@ export function openPointsOf(finding: Finding): Entry[] {
     name: visible(id),
     text:
       sentence(because ?? window) +
-      (more.length === 0 ? '' : ` The same goes for ${plural(more.length, 'more point')}.`),
+      (more.length === 0 ? '' : ` The same goes for ${counted(more.length, 'more point')}.`),
     replay: run && pointReplay(finding, run.seed, id),
   }));
 }
@@ -149,11 +149,11 @@ export function repeatLines({ times, result: { search } }: ViolationEntry): stri
   if (search && failure) {
     const others = (failure.others ?? []).flatMap(({ file }) => file ?? []).map((file) => `\`${file}\``);
     return [
-      `It occurred in ${formatCount(failure.trials)} of ${plural(search.trials, 'trial')}.`,
+      `It occurred in ${formatCount(failure.trials)} of ${counted(search.trials, 'trial')}.`,
       ...(others.length === 0 ? [] : [`After other faults, and perhaps for another reason: ${others.join(', ')}.`]),
     ];
   }
-  return times > 1 ? [`The run has at least ${plural(times - 1, 'more violation')} like it.`] : [];
+  return times > 1 ? [`The run has at least ${counted(times - 1, 'more violation')} like it.`] : [];
 }
 
 /** For a run that was shrunk by its steps: its size, and the command that replays the original. */

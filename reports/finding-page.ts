@@ -1,6 +1,7 @@
 /** The data of a finding's HTML page. */
 
-import { formatCount } from '../harness/core/measure/format.ts';
+import { sumBy } from 'es-toolkit';
+import { counted, formatCount } from '../harness/core/measure/format.ts';
 import type { StabilityMap } from '../harness/core/model/experiments/stability.ts';
 import type {
   ClaimFinding,
@@ -48,7 +49,6 @@ import type { Summary } from './summary.ts';
 import {
   documentationText,
   durationText,
-  plural,
   sentence,
   timestampText,
   type VariantName,
@@ -206,7 +206,7 @@ export function sectionsOf(finding: Finding): readonly TestResult[] {
 }
 
 const sum = (tests: readonly TestResult[], what: 'operations' | 'faults'): number =>
-  tests.reduce((total, result) => total + result[what], 0);
+  sumBy(tests, (result) => result[what]);
 
 function flawPage(result: TestResult, finding: Finding, suite: SuiteResult): FlawPage {
   const { test, buggy } = result;
@@ -248,8 +248,8 @@ function flawPage(result: TestResult, finding: Finding, suite: SuiteResult): Fla
           })),
     cells: cellsOf(result, finding, suite),
     tried: hasBuggyVariant
-      ? `${plural(buggy.tried, 'buggy run')}, ${plural(result.tried, 'fixed run')}${succeeded}`
-      : `${plural(runsOf(result), 'run')}${succeeded}`,
+      ? `${counted(buggy.tried, 'buggy run')}, ${counted(result.tried, 'fixed run')}${succeeded}`
+      : `${counted(runsOf(result), 'run')}${succeeded}`,
     ...(signal && { signal: { name: signal.name, quote: signal.quote } }),
     ...(flaw?.documentation && { documentation: documentationText(flaw.documentation) }),
     ...defined({ resolution: resolutionOf(result, finding) }),

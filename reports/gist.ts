@@ -1,8 +1,8 @@
 /** Shortens a result that is too long for its box in a timeline to the part that proves the anomaly. */
-import { truncate } from '../harness/core/measure/format.ts';
+import { counted, truncate } from '../harness/core/measure/format.ts';
 import type { Json, JsonObject, Operation } from '../harness/core/model/types.ts';
 import type { Anomaly } from '../harness/core/model/verdict.ts';
-import { jsonText, plural, visible } from './text.ts';
+import { jsonText, visible } from './text.ts';
 
 /** Lists up to this length are shown in full. */
 const shortList = 6;
@@ -88,7 +88,7 @@ export function membershipText(read: Operation, among: readonly Operation[], foc
 
 function countText(value: Json, times: number, of: number): string {
   const repeats = times > 1 ? ` (${times} times)` : '';
-  return visible(`→ ${plural(of, 'value')}, ${times === 0 ? 'without' : 'with'} ${jsonText(value, 20)}${repeats}`);
+  return visible(`→ ${counted(of, 'value')}, ${times === 0 ? 'without' : 'with'} ${jsonText(value, 20)}${repeats}`);
 }
 
 type MicroOperation = readonly [verb: Json, key: Json, value: Json];

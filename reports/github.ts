@@ -1,5 +1,6 @@
 /** GitHub Actions output: an annotation per failure and a Markdown job summary. Only failures are described in full. */
 
+import { counted } from '../harness/core/measure/format.ts';
 import type { SuiteResult } from '../harness/core/model/finding.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { type Entry, entriesOf, entryTitle } from './entries.ts';
@@ -18,7 +19,7 @@ import {
 import { linesBesideKnown, partialText, untestedServices } from './partial.ts';
 import { type Outcome, outcomeOf, outcomesText, statusGlyph, statusLabel } from './status.ts';
 import { pointSummary } from './terminal/points.ts';
-import { durationText, plural } from './text.ts';
+import { durationText } from './text.ts';
 
 const levels: Readonly<Partial<Record<Outcome, 'error' | 'warning'>>> = {
   ERROR: 'error',
@@ -65,7 +66,7 @@ const inProperty = (text: string): string => inData(text).replaceAll(':', '%3A')
 
 export function markdownSummary(suite: SuiteResult, workspace?: string): string {
   const { statuses, runs, operations, faults } = totalsOf(suite);
-  const done = [plural(runs, 'run'), plural(operations, 'operation'), plural(faults, 'fault')].join(', ');
+  const done = [counted(runs, 'run'), counted(operations, 'operation'), counted(faults, 'fault')].join(', ');
   const partial = partialText(suite.findings);
   const rows = suite.findings.map((finding) => {
     const status = displayStatus(finding);
@@ -93,7 +94,7 @@ export function markdownSummary(suite: SuiteResult, workspace?: string): string 
     ...suite.findings
       .filter((finding) => pointSummary(finding).length > 0)
       .map((finding) => `**${escaped(finding.pattern.id)}**: ${pointSummary(finding).map(escaped).join('\n- ')}`),
-    `<details><summary>${plural(rows.length, 'pattern')}</summary>\n\n| result | pattern | title | duration |\n| --- | --- | --- | --- |\n${rows.join('\n')}\n\n</details>`,
+    `<details><summary>${counted(rows.length, 'pattern')}</summary>\n\n| result | pattern | title | duration |\n| --- | --- | --- | --- |\n${rows.join('\n')}\n\n</details>`,
     '',
   ]).join('\n\n');
 }

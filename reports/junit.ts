@@ -6,6 +6,7 @@
  */
 
 import { stripVTControlCharacters } from 'node:util';
+import { sumBy } from 'es-toolkit';
 import type { Finding, SuiteResult } from '../harness/core/model/finding.ts';
 import { inconclusiveExitCode } from '../harness/core/util/errors.ts';
 import { proofLines, scenarioLines, symptomLines } from './contract.ts';
@@ -98,7 +99,7 @@ export function junitText(suite: SuiteResult, exitCode = 0): string {
       failures: count('failure'),
       errors: count('error'),
       skipped: count('skipped'),
-      time: Number(chosen.reduce((sum, { seconds }) => sum + seconds, 0).toFixed(3)),
+      time: Number(sumBy(chosen, ({ seconds }) => seconds).toFixed(3)),
     };
   };
   const suites = [...new Set(cases.map(({ target }) => target))].map((target) => {

@@ -3,7 +3,7 @@
 import { lineageOf } from '../harness/core/codec/header.ts';
 import { caveatsOf, listCaveats } from '../harness/core/faults/caveats.ts';
 import { failedEpisodeOf } from '../harness/core/measure/episodes.ts';
-import { formatCount, percent } from '../harness/core/measure/format.ts';
+import { counted, formatCount, percent } from '../harness/core/measure/format.ts';
 import {
   type Finding,
   leastServed,
@@ -22,7 +22,7 @@ import { coverageText } from './partial.ts';
 import { pointReplay, seedReplay, storedReplay } from './replay-command.ts';
 import { anomalyOf } from './run-page.ts';
 import { type DisplayStatus, displayStatuses } from './status.ts';
-import { durationText, plural, selectionOf, sentence, type VariantName, visible } from './text.ts';
+import { durationText, selectionOf, sentence, type VariantName, visible } from './text.ts';
 
 export function displayStatus(finding: Finding): DisplayStatus {
   if (finding.accepted !== undefined) return 'known';
@@ -118,8 +118,8 @@ export function testSentence(result: TestResult): string {
   const proof = result.test.scenario?.steps && measuresOf(result.shown?.verdicts ?? []);
   if (outcome === 'PASS' && proof?.length) return [...proof, ...caveatLines(result)].map(sentence).join(' ');
   if (outcome === 'PASS' && !ranBuggy(result)) {
-    const under = faults === 0 ? '' : ` under ${plural(faults, 'fault')}`;
-    const summary = `no violation in ${plural(operations, 'operation')}${under}: ${because}`;
+    const under = faults === 0 ? '' : ` under ${counted(faults, 'fault')}`;
+    const summary = `no violation in ${counted(operations, 'operation')}${under}: ${because}`;
     return [summary, ...caveatLines(result, true)].map(sentence).join(' ');
   }
   // The anomaly of the shrunk run is easier to follow.
@@ -171,7 +171,7 @@ export function findingSentence(finding: Finding): string {
   if (finding.skipped !== undefined) return sentence(finding.skipped);
   const result = decisiveTest(finding);
   if (finding.pattern.contract !== undefined && finding.outcome === 'PASS') {
-    return `No symptom in ${plural(finding.tests.length, 'scenario')}.`;
+    return `No symptom in ${counted(finding.tests.length, 'scenario')}.`;
   }
   return result === undefined ? 'Nothing was run.' : testSentence(result);
 }
@@ -225,15 +225,15 @@ export function shrunkSize({ run, of, steps, milliseconds = 0, finished }: Shrun
     // Fewer steps may take more operations to fail.
     const left =
       run.operations > of.operations
-        ? plural(run.operations, 'operation')
-        : `${formatCount(run.operations)} of ${plural(of.operations, 'operation')}`;
-    const size = `${steps} of ${plural(of.steps ?? steps, 'step')}, ${left}`;
+        ? counted(run.operations, 'operation')
+        : `${formatCount(run.operations)} of ${counted(of.operations, 'operation')}`;
+    const size = `${steps} of ${counted(of.steps ?? steps, 'step')}, ${left}`;
     return `${size} (${finished ? 'in' : 'stopped after'} ${durationText(milliseconds * 1e6)})`;
   }
-  const faults = of.faults === 0 ? '' : `, ${run.faults} of ${plural(of.faults, 'fault')}`;
+  const faults = of.faults === 0 ? '' : `, ${run.faults} of ${counted(of.faults, 'fault')}`;
   // The final reads of a service are not part of its script.
   const operations = (run.history && lineageOf(run.history.header).script)?.operations.length ?? run.operations;
-  return `${formatCount(operations)} of ${plural(of.operations, 'operation')}${faults}`;
+  return `${formatCount(operations)} of ${counted(of.operations, 'operation')}${faults}`;
 }
 
 export function testReplay(

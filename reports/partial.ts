@@ -1,11 +1,11 @@
 /** Says what a suite has left out: whole services, and the points that tests have not tried. */
 
-import { formatCount } from '../harness/core/measure/format.ts';
+import { counted, formatCount } from '../harness/core/measure/format.ts';
 import type { Finding } from '../harness/core/model/finding.ts';
 import { decideBesideKnown, isIncomplete } from '../harness/core/test/concerns.ts';
 import { type Sweep, stateTotals, suspicionsOf } from '../harness/core/test/points.ts';
 import { groupsOf } from '../harness/core/util/groups.ts';
-import { plural, sentence, visible } from './text.ts';
+import { sentence, visible } from './text.ts';
 
 /** One sentence for each service of which nothing was run, with the reason. */
 export function untestedServices(findings: readonly Finding[]): string[] {
@@ -48,8 +48,8 @@ export function skippedScenariosText(findings: readonly Finding[]): string | und
   const { length } = passed.flatMap(({ pattern }) => pattern.contract?.skipped ?? []);
   const incomplete = passed.flatMap(({ tests }) => tests).filter(isIncomplete);
   const counts = [
-    ...(length > 0 ? [`${plural(length, 'scenario')} skipped`] : []),
-    ...(incomplete.length > 0 ? [`${plural(incomplete.length, 'scenario')} incomplete`] : []),
+    ...(length > 0 ? [`${counted(length, 'scenario')} skipped`] : []),
+    ...(incomplete.length > 0 ? [`${counted(incomplete.length, 'scenario')} incomplete`] : []),
   ];
   return counts.length === 0 ? undefined : `${counts.join(' and ')}, for the reasons above`;
 }
@@ -63,11 +63,11 @@ export function coverageText(sweeps: readonly Sweep[], hasFailed: boolean): stri
     ...stateTotals(points),
     ...(sweeps.some(({ hasUnplanned }) => hasUnplanned) ? ['more were not planned'] : []),
     ...new Set(sweeps.flatMap((sweep) => suiteProblemOf(sweep) ?? [])),
-    ...(untested.size > 0 ? [`${plural(untested.size, 'route')} not tested`] : []),
-    ...(suspicions > 0 ? [plural(suspicions, 'suspicion')] : []),
+    ...(untested.size > 0 ? [`${counted(untested.size, 'route')} not tested`] : []),
+    ...(suspicions > 0 ? [counted(suspicions, 'suspicion')] : []),
   ];
   if (reasons.length === 0 && decided === points.length) reasons.push('other parts were left out or not compared');
-  const count = `${hasFailed || decided === 0 ? 'a verdict at' : 'no finding in'} ${formatCount(decided)} of ${plural(points.length, 'point')}`;
+  const count = `${hasFailed || decided === 0 ? 'a verdict at' : 'no finding in'} ${formatCount(decided)} of ${counted(points.length, 'point')}`;
   return [points.length === 0 ? 'no point was tried' : count, ...reasons].join('; ');
 }
 

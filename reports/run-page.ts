@@ -4,6 +4,7 @@
  * The times and outcomes of omitted operations are kept, because rates computed without them would look like an outage.
  */
 
+import { counted } from '../harness/core/measure/format.ts';
 import type { Outcome } from '../harness/core/measure/series.ts';
 import type { RunResult, TestResult } from '../harness/core/model/finding.ts';
 import type { History, Json, Nanos, NodeId, Observation, Operation } from '../harness/core/model/types.ts';
@@ -17,7 +18,7 @@ import { memoized } from '../harness/core/util/memoized.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { outageLines } from './outage.ts';
 import { mainAnomaly, type Summary, summarize } from './summary.ts';
-import { plural, type Shown, sentence, visible } from './text.ts';
+import { type Shown, sentence, visible } from './text.ts';
 import { withExitCauses } from './timeline/exit-causes.ts';
 import type { Records } from './trace/attribution.ts';
 import type { Race } from './trace/competing.ts';
@@ -217,7 +218,7 @@ function withoutLargeValues(history: History, summary: Summary): History {
       const { length } = typeof value === 'string' ? value : (JSON.stringify(value) ?? '');
       if (length <= valueCaps.small) return value;
       if (length > valueCaps.one || (length > left && !summary.operations.includes(operation.index))) {
-        const size = Array.isArray(value) ? plural(value.length, 'value') : plural(length, 'character');
+        const size = Array.isArray(value) ? counted(value.length, 'value') : counted(length, 'character');
         return `(${size}: see the history file)`;
       }
       left -= length;

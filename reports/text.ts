@@ -4,7 +4,7 @@
  * Control characters are escaped here. Markup is not: each reporter escapes it for its own format.
  */
 
-import { formatCount, formatDuration, truncate, visible } from '../harness/core/measure/format.ts';
+import { formatDuration, truncate, visible } from '../harness/core/measure/format.ts';
 import { drawnInputOf, isRecordedStep, stepNameOf } from '../harness/core/model/flow-step.ts';
 import type { Documentation, FailurePattern } from '../harness/core/model/target.ts';
 import type { Json, JsonObject, Nanos, Operation, WorldKind } from '../harness/core/model/types.ts';
@@ -31,9 +31,6 @@ export function durationText(duration: Nanos): string {
 
 /** A timestamp within a run. Always in seconds, so that timestamps are easy to compare. */
 export const timestampText = (at: Nanos): string => `${(at / 1_000_000_000).toFixed(3)} s`;
-
-export const plural = (count: number, noun: string, many = `${noun}s`): string =>
-  `${formatCount(count)} ${count === 1 ? noun : many}`;
 
 export function jsonText(value: Json, limit = 60): string {
   const text = plainText(value);
@@ -201,21 +198,4 @@ function abridge(text: string): string {
 export function documentationText({ isBroken, quote, source }: Documentation): string {
   const verdict = isBroken ? 'contradicts the documentation' : 'does not contradict the documentation';
   return `${verdict}${quote === undefined ? '' : `. ${quote}`} (${source})`;
-}
-
-/** Prints the label once, and wraps the text in a column beside it. */
-export function wrap(label: string, text: string, width: number): string[] {
-  const lines: string[] = [];
-  for (const paragraph of text.split('\n')) {
-    let line = '';
-    for (const word of paragraph.split(' ')) {
-      if (line !== '' && label.length + line.length + 1 + word.length > width) {
-        lines.push(line);
-        line = '';
-      }
-      line += line === '' ? word : ` ${word}`;
-    }
-    lines.push(line);
-  }
-  return lines.map((line, index) => (index === 0 ? label : ' '.repeat(label.length)) + line);
 }

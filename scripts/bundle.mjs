@@ -1,5 +1,6 @@
 // Bundles the library and the command line in one build with splitting, so that each module exists once.
 import { readFileSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
 import { relative, resolve, sep } from 'node:path';
 import { build, transform } from 'esbuild';
 
@@ -34,6 +35,15 @@ const base = [
   'harness/core/util/shell.ts',
 ];
 
+/**
+ * Only these stay outside the bundle. The small libraries among the `devDependencies` are copied into it, because each would
+ * cost every process and thread 10 to 100 ms to load from its many files.
+ */
+const { dependencies, peerDependencies } = JSON.parse(
+  readFileSync(new URL('../package.json', import.meta.url), 'utf8'),
+);
+const external = ['pitchpole', ...Object.keys({ ...dependencies, ...peerDependencies })];
+
 /** The option table needs only the names of elle-ts's models, which are not worth loading all of it. */
 const elleNames = {
   name: 'elle names',
@@ -45,13 +55,16 @@ const elleNames = {
     ),
 };
 
-/** @param forMutants The modules that built-in mechanisms import. `harness/mutate/build.ts` links mutants to them. */
+/**
+ * @param forMutants The modules that built-in mechanisms import. `harness/mutate/build.ts` links mutants to them.
+ * @returns the files that the bundle was made from
+ */
 export async function bundlePackage(forMutants) {
   const { metafile } = await build({
     ...common,
     entryPoints: base,
     outdir: 'dist',
-    packages: 'external',
+    external,
     plugins: [elleNames],
     metafile: true,
     write: false,
@@ -69,10 +82,11 @@ export async function bundlePackage(forMutants) {
       resolveDir: '.',
     }));
     // Importing a built-in or CommonJS module makes Node.js analyze all of its exports first. `require` does not.
-    plugin.onResolve({ filter: /^(node:|commander$)/ }, ({ path, kind, importer }) =>
+    plugin.onResolve({ filter: /^[\w:/]+$/ }, ({ path, kind, importer }) => {
+      if (kind === 'dynamic-import' || !(isBuiltin(path) || path === 'commander')) return undefined;
       // A copy for each importer keeps these from becoming chunks.
-      kind === 'import-statement' ? { path, namespace: 'required', suffix: `?${relative('.', importer)}` } : undefined,
-    );
+      return { path, namespace: 'required', suffix: `?${relative('.', importer)}` };
+    });
     plugin.onLoad({ filter: /./, namespace: 'required' }, ({ path }) => ({ contents: requiring(path) }));
     plugin.onLoad({ filter: /\.ts$/ }, async ({ path: file }) => {
       const path = relative('.', file).replaceAll(sep, '/');
@@ -80,7 +94,7 @@ export async function bundlePackage(forMutants) {
       return { contents: path in metafile.inputs ? code : `${code}\nimport 'generated:base';`, loader: 'ts' };
     });
   };
-  await build({
+  const bundled = await build({
     ...common,
     entryPoints: [
       ...entries.map((out) => ({ in: `${out}.ts`, out })),
@@ -89,13 +103,15 @@ export async function bundlePackage(forMutants) {
     outdir: 'dist',
     chunkNames: 'chunks/[name]-[hash]',
     splitting: true,
-    packages: 'external',
+    external,
     plugins: [elleNames, { name: 'pitchpole', setup }],
+    metafile: true,
   });
+  return Object.keys(bundled.metafile.inputs);
 }
 
 const requiring = (name) =>
-  name.startsWith('node:')
+  isBuiltin(name)
     ? `module.exports = process.getBuiltinModule('${name}');`
     : `module.exports = process.getBuiltinModule('node:module').createRequire(require('generated:dist').dist)('${name}');`;
 

@@ -4,7 +4,9 @@
  * Time is fitted as a power of n log n. The limit is slightly above 1, because a million operations no longer fit in the
  * CPU caches.
  */
+
 import { availableParallelism, loadavg } from 'node:os';
+import { sumBy } from 'es-toolkit';
 import { formatMs } from '../shared/table.ts';
 import type { MeasuredPlan } from './fresh-process.ts';
 import { type GeneratedKind, type Plan, SEARCHED } from './generate.ts';
@@ -114,7 +116,7 @@ function fitted(series: readonly PlanResult[]): number {
     y: Math.log(measurement.cpuMs),
   }));
   const mean = (of: (point: { x: number; y: number }) => number): number =>
-    points.reduce((sum, point) => sum + of(point), 0) / points.length;
+    sumBy(points, (point) => of(point)) / points.length;
   const [x, y] = [mean((point) => point.x), mean((point) => point.y)];
   return mean((point) => (point.x - x) * (point.y - y)) / mean((point) => (point.x - x) ** 2);
 }

@@ -3,6 +3,7 @@
  * once), the sum of the best warm times, and the slowest files. Times include preprocessing, compiling the model and
  * finding a linearization. They exclude parsing and counterexamples.
  */
+import { sumBy } from 'es-toolkit';
 import { checkOperations } from 'pitchpole/porcupine-ts';
 import { samples } from '../../harness/histories/formats/testing/data-set.ts';
 import { timed } from '../shared/timed.ts';
@@ -42,7 +43,7 @@ export function groups(): boolean {
   console.log('group            files  right  operations  configurations    cold ms    warm ms  slowest, warm');
   for (const [group, members] of groupedBy(measured)) {
     const slowest = members.toSorted((a, b) => b.bestMs - a.bestMs).slice(0, 3);
-    const sum = (of: (entry: Measured) => number): number => members.reduce((total, entry) => total + of(entry), 0);
+    const sum = (of: (entry: Measured) => number): number => sumBy(members, (entry) => of(entry));
     console.log(
       [
         group.padEnd(16),

@@ -3,9 +3,10 @@
  * cold-start time. Parsing is excluded for both. Our times include preprocessing and the linearization of a valid history,
  * but no counterexample.
  */
+import { sum } from 'es-toolkit';
 import { checkOperations } from 'pitchpole/porcupine-ts';
 import { dataFolder, type Sample } from '../../harness/histories/formats/testing/data-set.ts';
-import { formatMs, geometricMean, printTable, sum } from '../shared/table.ts';
+import { formatMs, geometricMean, printTable } from '../shared/table.ts';
 import { inFreshProcess, porcupineSamples } from './fresh-process.ts';
 import { startPorcupineGo } from './porcupine-go.ts';
 

@@ -1,4 +1,5 @@
-/** Prints a table with the first column left-aligned and the others right-aligned. */
+import { sum } from 'es-toolkit';
+
 export function printTable(head: readonly string[], rows: readonly (readonly string[])[]): void {
   const print = openTable(
     head,
@@ -23,10 +24,6 @@ export function openTable(head: readonly string[], widths: readonly number[]): (
 /** Formats milliseconds without a unit, with about three significant digits. */
 export function formatMs(ms: number): string {
   return ms < 1 ? ms.toFixed(4) : ms < 100 ? ms.toFixed(2) : ms.toFixed(0);
-}
-
-export function sum(numbers: readonly number[]): number {
-  return numbers.reduce((total, entry) => total + entry, 0);
 }
 
 export function geometricMean(numbers: readonly number[]): number {

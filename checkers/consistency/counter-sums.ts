@@ -6,6 +6,7 @@
  * still be wrong. Earlier reads may lack any add, so they are only compared with the bounds.
  */
 
+import { sumBy } from 'es-toolkit';
 import type { History, NodeId, Operation } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict.ts';
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
@@ -25,9 +26,10 @@ function check(history: History): Verdict {
   const finalReads = new Map<NodeId, Operation>();
   for (const read of reads) if (read.phase === 'final') finalReads.set(read.node, read);
 
-  const certain = adds
-    .filter(({ completion }) => completion.type === 'ok')
-    .reduce((sum, add) => sum + amountOf(add), 0);
+  const certain = sumBy(
+    adds.filter(({ completion }) => completion.type === 'ok'),
+    (add) => amountOf(add),
+  );
   const indefinite = adds.filter(({ completion }) => completion.type === 'info').map(amountOf);
   const sums = possibleSums(certain, indefinite);
   const expected = describeSums(sums);

@@ -1,3 +1,4 @@
+import { sumBy } from 'es-toolkit';
 import { formatCount } from '../../harness/core/measure/format.ts';
 import { metricOf } from '../../harness/core/measure/series.ts';
 import type { NodeId } from '../../harness/core/model/types.ts';
@@ -31,7 +32,7 @@ export const balance = ({ gauge, atMost }: BalanceOptions): Checker => ({
     const [fullest] = shares;
     if (fullest === undefined || shares.length < 2) return unknown(name, `fewer than two nodes reported any ${gauge}`);
     const [node, largest] = fullest;
-    const total = shares.reduce((sum, [, value]) => sum + value, 0);
+    const total = sumBy(shares, ([, value]) => value);
     const ratio = (largest * shares.length) / total;
     const text = `${node} has ${formatCount(largest)} of ${formatCount(total)} ${gauge}, ${ratio.toFixed(2)} times the average of ${shares.length} nodes`;
     if (ratio <= atMost) return valid(name, text);

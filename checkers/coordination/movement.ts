@@ -1,3 +1,4 @@
+import { sumBy } from 'es-toolkit';
 import { formatCount, percent } from '../../harness/core/measure/format.ts';
 import { increasesOf } from '../../harness/core/measure/series.ts';
 import { type Checker, invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
@@ -34,7 +35,7 @@ export const movement = ({
   check(history) {
     const resizes = history.events.filter((event) => event.kind === 'note' && event.name === note);
     if (resizes.length === 0) return unknown(name, 'no shard joined or left');
-    const moved = increasesOf(history, counter).reduce((sum, { by }) => sum + by, 0);
+    const moved = sumBy(increasesOf(history, counter), ({ by }) => by);
     const share = moved / resizes.length / slots;
     const text = `${formatCount(moved)} slots moved in ${resizes.length} resizes, ${percent(share)} of all slots per resize`;
     // A single resize may have come too late in the run for anything to move.

@@ -12,6 +12,7 @@
  * `{ "expired": true }`, which means that retention has dropped this message and all earlier ones.
  */
 
+import { sumBy } from 'es-toolkit';
 import { compareWhole, plus, type Whole } from '../../harness/core/history/exact-json.ts';
 import type { Fault, History, Operation } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict.ts';
@@ -65,8 +66,8 @@ function check(history: History, options: KafkaOptions): Verdict {
     ...commitOrder.anomalies,
   ];
   const all = [...logs.values()];
-  const sent = all.reduce((sum, log) => sum + log.acknowledged.size, 0);
-  const unseen = all.reduce((sum, log) => sum + unseenIn(log).length, 0);
+  const sent = sumBy(all, (log) => log.acknowledged.size);
+  const unseen = sumBy(all, (log) => unseenIn(log).length);
   return kafkaVerdict(anomalies, { sent, logs: logs.size, polls: polls.length, unseen }, commitOrder.remark);
 }
 
@@ -107,9 +108,10 @@ function checkDamage(logs: Logs, faults: readonly Fault[]): Anomaly[] {
     }),
   );
   // Each flipped bit or missing byte damages at most one record.
-  const limit = faults
-    .filter(({ mayKill, skipped }) => skipped === undefined && mayKill?.includes('disk-rot') === true)
-    .reduce((sum, { options, nodes }) => sum + nodes.length * Number(options.bits ?? options.bytes ?? 100), 0);
+  const limit = sumBy(
+    faults.filter(({ mayKill, skipped }) => skipped === undefined && mayKill?.includes('disk-rot') === true),
+    ({ options, nodes }) => nodes.length * Number(options.bits ?? options.bytes ?? 100),
+  );
   return reported.slice(limit).map(({ key, id, offset, operation, report }) => {
     const because = `Lost write: ${report.node} reported the acknowledged message ${id} at offset ${offset} of log ${key} as damaged. ${reported.length} messages are damaged, and disk faults explain at most ${limit}.`;
     return anomaly('lost-write', because, { key, ids: [id], operations: [operation, report] });

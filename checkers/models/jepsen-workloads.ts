@@ -4,6 +4,7 @@
  * A history does not record the workload's settings, so the expected total of a bank is the most common total among its reads
  * unless one is given.
  */
+import { sumBy } from 'es-toolkit';
 import {
   type AppendOp,
   type BankOp,
@@ -190,7 +191,7 @@ function bank(history: History, initial: Json | undefined, negativeBalances: boo
   const totals = new Map<number, number>();
   for (const { ops } of transactions) {
     for (const [, account] of ops) accounts.add(account);
-    const sum = ops.reduce((all, op) => all + Number(op[2] ?? 0), 0);
+    const sum = sumBy(ops, (op) => Number(op[2] ?? 0));
     if (ops.length > 0) totals.set(sum, (totals.get(sum) ?? 0) + 1);
   }
   const [mostCommon] = [...totals].sort(([, a], [, b]) => b - a)[0] ?? [];

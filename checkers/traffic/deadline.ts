@@ -7,6 +7,7 @@
  * Anomaly: `late-answer`.
  */
 
+import { sumBy } from 'es-toolkit';
 import { formatCount, formatDuration } from '../../harness/core/measure/format.ts';
 import { type Interval, isDisturbed, loadOperations } from '../../harness/core/measure/phases.ts';
 import { milliseconds } from '../../harness/core/model/define.ts';
@@ -39,9 +40,10 @@ function appliesFrom({ events, header, operations }: History): Nanos {
 }
 
 const stalledWithin = (history: History, id: NodeId, call: Interval): Nanos =>
-  stallsOf(history)
-    .filter(({ node }) => node === id)
-    .reduce((total, { from, to }) => total + Math.max(0, Math.min(to, call.to) - Math.max(from, call.from)), 0);
+  sumBy(
+    stallsOf(history).filter(({ node }) => node === id),
+    ({ from, to }) => Math.max(0, Math.min(to, call.to) - Math.max(from, call.from)),
+  );
 
 /** @example deadline({ withinMs: '1s' }) */
 export const deadline = ({ withinMs, slackMs = 200 }: DeadlineOptions): Checker => ({

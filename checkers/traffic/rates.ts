@@ -6,6 +6,7 @@
  * trials are not a pass.
  */
 
+import { sumBy } from 'es-toolkit';
 import { formatCount, percent } from '../../harness/core/measure/format.ts';
 import type { History, Nanos } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict.ts';
@@ -97,8 +98,8 @@ function check(options: RatesOptions, samples: readonly Sample[]): Verdict {
       small++;
     }
   }
-  const trials = samples.reduce((sum, sample) => sum + sample.trials, 0);
-  const total = samples.reduce((sum, sample) => sum + sample.events, 0);
+  const trials = sumBy(samples, (sample) => sample.trials);
+  const total = sumBy(samples, (sample) => sample.events);
   if (pooled && anomalies.length === 0 && pValue(claim, total, trials) < alpha / 2) {
     anomalies.push({
       name: anomaly,

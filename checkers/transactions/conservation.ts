@@ -2,6 +2,7 @@
  * Checks that transfers conserve the total: every read of all accounts must have the same sum. A read that sees only one side of
  * a transfer has a different sum (read skew).
  */
+import { sum } from 'es-toolkit';
 import type { History, Json, Operation } from '../../harness/core/model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, type Verdict, valid } from '../../harness/core/model/verdict.ts';
 
@@ -47,8 +48,6 @@ export const conservation = ({
     return valid(name, text);
   },
 });
-
-const sum = (balances: readonly number[]): number => balances.reduce((all, balance) => all + balance, 0);
 
 /** Accepts an object of balances, a list of balances, or a list of `[account, balance]`. */
 function balancesIn({ completion }: Operation): readonly number[] | undefined {

@@ -17,7 +17,7 @@ import * as read from '../../controller/options/values.ts';
 import { provenanceOf } from '../../controller/results/provenance.ts';
 import { overwrite } from '../../controller/screen.ts';
 import { encodeDiskPoints } from '../../harness/core/codec/commands.ts';
-import { formatCount } from '../../harness/core/measure/format.ts';
+import { counted, formatCount } from '../../harness/core/measure/format.ts';
 import type { Finding } from '../../harness/core/model/finding.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import {
@@ -48,7 +48,7 @@ import { flipMoments, flipPointsOf } from '../../harness/suite/crash/flip-points
 import { createPool, defaultWorkers, type Pool } from '../../harness/suite/workers/pool.ts';
 import { seedReplay } from '../../reports/replay-command.ts';
 import { paceText } from '../../reports/terminal/terminal.ts';
-import { plural, selectionOf } from '../../reports/text.ts';
+import { selectionOf } from '../../reports/text.ts';
 
 interface Flags {
   readonly flaw?: string;
@@ -288,7 +288,7 @@ function linesOf(summary: Summary, { test, flipsBits }: Plan, chalk: ChalkInstan
 
 function amountOf({ points, tried }: Summary, flipsBits: boolean): string {
   if (points === 0) return 'the nodes never write to disk';
-  if (flipsBits) return `${plural(points, 'byte')} written, ${formatCount(tried)} bit flips tried`;
+  if (flipsBits) return `${counted(points, 'byte')} written, ${formatCount(tried)} bit flips tried`;
   const isAll = tried === points;
-  return `${plural(points, 'crash point')}, ${isAll ? 'all' : `${formatCount(tried)} of them`} tried${isAll ? '' : ', evenly spaced'}`;
+  return `${counted(points, 'crash point')}, ${isAll ? 'all' : `${formatCount(tried)} of them`} tried${isAll ? '' : ', evenly spaced'}`;
 }

@@ -1,11 +1,11 @@
 /** `pitchpole in-container`: runs another command in a Linux container that has what the simulator's servers need. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
+
 import { mkdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { version as esbuildVersion } from 'esbuild';
+import { execa } from 'execa';
 import type { Context } from '../../controller/context.ts';
 import type { ImageRecipe } from '../../harness/core/model/target.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
@@ -53,15 +53,20 @@ export async function inContainer(context: Context, words: readonly string[]): P
     ...[image, 'sh', '-c', supervise, 'sh', 'node', ...process.execArgv, main, ...words],
   ];
   // Detached, so that the terminal's Ctrl-C does not arrive a second time through the client.
-  const docker = spawn('docker', args, { env: variables, detached: true });
+  const docker = execa('docker', args, {
+    env: variables,
+    extendEnv: false,
+    detached: true,
+    buffer: false,
+    reject: false,
+  });
   docker.stdout.setEncoding('utf8').on('data', (text: string) => stdout.write(text));
   docker.stderr.setEncoding('utf8').on('data', (text: string) => stderr.write(text));
   signal.addEventListener('abort', () => docker.stdin.destroy(), { once: true });
-  const [code] = await once(docker, 'close').catch((cause: unknown) => {
-    const message = 'Cannot run the `docker` command.';
-    throw new HarnessError({ code: 'missing', message, hint: "Install Docker's client, and put it on PATH.", cause });
-  });
-  return (code as number | null) ?? exitCodes.broken;
+  const { exitCode, cause } = await docker;
+  if (docker.pid !== undefined) return exitCode ?? exitCodes.broken;
+  const message = 'Cannot run the `docker` command.';
+  throw new HarnessError({ code: 'missing', message, hint: "Install Docker's client, and put it on PATH.", cause });
 }
 
 /** The folders of pitchpole and of its dependencies, unless `mounted` contains them. */

@@ -5,6 +5,7 @@
 
 import { copyFileSync, existsSync, lstatSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
+import { sumBy } from 'es-toolkit';
 import type { Context } from '../../controller/context.ts';
 import { openProject } from '../../controller/lookup.ts';
 import { resolveSettings } from '../../controller/options/options.ts';
@@ -175,7 +176,7 @@ function unfinishedOf(context: Context, runs: readonly string[]): ReadonlyMap<nu
   return new Map(
     unfinished.flatMap(({ shard, tests }) => {
       if (shard === undefined) return [];
-      const tried = Object.values(tests).reduce((sum, { verified }) => sum + verified.tried, 0);
+      const tried = sumBy(Object.values(tests), ({ verified }) => verified.tried);
       return [[shard.index, `shard ${shardText(shard)} did not finish (${tried} runs completed)`] as const];
     }),
   );

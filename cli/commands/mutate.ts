@@ -12,6 +12,7 @@ import { resolveSettings } from '../../controller/options/options.ts';
 import * as read from '../../controller/options/values.ts';
 import { refuseForeign } from '../../controller/results/own-files.ts';
 import { overwrite } from '../../controller/screen.ts';
+import { counted } from '../../harness/core/measure/format.ts';
 import { type MutantResult, type MutationResult, scoreOf } from '../../harness/core/model/experiments/mutants.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import { hasNodeCode } from '../../harness/core/model/target-kinds.ts';
@@ -23,7 +24,6 @@ import { defaultWorkers } from '../../harness/suite/workers/pool.ts';
 import { renderMutants } from '../../reports/html/render.ts';
 import { mutantsText } from '../../reports/terminal/mutants.ts';
 import { paceText } from '../../reports/terminal/terminal.ts';
-import { plural } from '../../reports/text.ts';
 import { compositions } from '../../targets/compositions/index.ts';
 import { type ChangedLines, changedLines } from '../changed-lines.ts';
 
@@ -89,7 +89,7 @@ function untestable(errors: readonly MutantResult[]): HarnessError {
   const { file, place, because } = errors[0] as MutantResult;
   return new HarnessError({
     code: 'broken',
-    message: `${plural(errors.length, 'mutant')} could not be tested. At ${file}:${place.line}, ${because}.`,
+    message: `${counted(errors.length, 'mutant')} could not be tested. At ${file}:${place.line}, ${because}.`,
     hint: 'The score leaves them out. A checker must return a verdict for any history, and node code must not end its thread.',
   });
 }

@@ -7,11 +7,12 @@ import { findConfig } from '../../controller/options/config.ts';
 import * as read from '../../controller/options/values.ts';
 import { recordFlows } from '../../controller/record/record.ts';
 import { readHar } from '../../harness/applications/record/capture/har.ts';
+import { counted } from '../../harness/core/measure/format.ts';
 import { shownCommand } from '../../harness/core/secrets/command.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
 import { type ComposeFiles, findComposeFiles } from '../../harness/worlds/compose/find-files.ts';
-import { plural, visible } from '../../reports/text.ts';
+import { visible } from '../../reports/text.ts';
 import { fromCompose, serviceNameFor } from '../scaffold/containers.ts';
 
 interface Flags {
@@ -50,7 +51,7 @@ export async function record(context: Context, command: readonly string[], flags
   const lines = [
     ...(checked.length === 0
       ? []
-      : [`${plural(checked.length, 'flow')} in ${shown} ran twice and did what was recorded.`]),
+      : [`${counted(checked.length, 'flow')} in ${shown} ran twice and did what was recorded.`]),
     ...problems.map(visible),
     ...(hasUnrepaired
       ? [

@@ -4,7 +4,6 @@
  * When its heap is full, V8 aborts the whole process, and one large allocation does so even from a worker thread. So a job that
  * might not fit runs in a child process. A job that is small relative to the heap runs in this process and starts no slower.
  */
-import { fileURLToPath } from 'node:url';
 import { getHeapStatistics } from 'node:v8';
 import type { Context } from '../../controller/context.ts';
 import { overwrite } from '../../controller/screen.ts';
@@ -64,44 +63,35 @@ const collectorFlags = [
 const sizeLimits = /allocation failed|invalid (string|array|table) (length|size)|invalid size|maximum size exceeded/i;
 
 async function runInChild({ stderr, signal }: Context, job: Job, heap: number): Promise<unknown> {
-  const { fork } = await import('node:child_process');
-  return new Promise((resolve, reject) => {
-    const child = fork(fileURLToPath(new URL('./job-process.js', import.meta.url)), {
-      execArgv: [...collectorFlags, ...process.execArgv],
-      serialization: 'advanced',
-      stdio: ['ignore', 'inherit', 'pipe', 'ipc'],
-      signal,
-    });
-    const interrupted = new HarnessError({ code: 'interrupted', message: 'Interrupted.', hint: '' });
-    let reply: Reply | undefined;
-    let log = '';
-    child.stderr?.setEncoding('utf8').on('data', (text: string) => {
-      log += text;
-    });
-    child.on('message', (message: Reply | Progress) => {
-      if (!('share' in message)) reply = message;
-      else if (!signal.aborted) showProgress(stderr, job.kind, job.file, message.share);
-    });
-    child.on('error', (error) => {
-      overwrite(stderr, '');
-      reject(signal.aborted ? interrupted : error);
-    });
-    child.on('close', (code, killedBy) => {
-      if (!signal.aborted) overwrite(stderr, '');
-      if (reply !== undefined) {
-        stderr.write(log);
-        if ('result' in reply) resolve(reply.result);
-        else reject('refusal' in reply ? new HarnessError(reply.refusal) : reply.error);
-      } else if (signal.aborted || killedBy === 'SIGINT') reject(interrupted);
-      else if (/heap out of memory|heap limit|javascript OOM/i.test(log)) reject(heapFull(job, heap));
-      else if (killedBy === 'SIGKILL') reject(tooLarge(job, 'the operating system killed the process'));
-      else if (sizeLimits.test(log) || /out of memory|bad_alloc/i.test(log))
-        reject(tooLarge(job, 'an allocation failed'));
-      else reject(new Error(`the process for ${job.file} exited with ${killedBy ?? code}: ${log.trim()}`));
-    });
-    // Sending fails if the child has already died, which the `close` handler reports.
-    child.send(job, () => {});
+  const { execaNode } = await import('execa');
+  const child = execaNode(new URL('./job-process.js', import.meta.url), {
+    nodeOptions: [...collectorFlags, ...process.execArgv],
+    stdio: ['ignore', 'inherit', 'pipe'],
+    stripFinalNewline: false,
+    buffer: { ipc: false },
+    cancelSignal: signal,
+    reject: false,
   });
+  let reply: Reply | undefined;
+  child.on('message', (message: Reply | Progress) => {
+    if (!('share' in message)) reply = message;
+    else if (!signal.aborted) showProgress(stderr, job.kind, job.file, message.share);
+  });
+  // Sending fails if the child has already died, which its result tells.
+  if (child.pid !== undefined) child.send(job, () => {});
+  const { exitCode, signal: killedBy, stderr: log = '', cause } = await child;
+  overwrite(stderr, '');
+  if (reply !== undefined) {
+    stderr.write(log);
+    if ('result' in reply) return reply.result;
+    throw 'refusal' in reply ? new HarnessError(reply.refusal) : reply.error;
+  }
+  if (signal.aborted || killedBy === 'SIGINT')
+    throw new HarnessError({ code: 'interrupted', message: 'Interrupted.', hint: '' });
+  if (/heap out of memory|heap limit|javascript OOM/i.test(log)) throw heapFull(job, heap);
+  if (killedBy === 'SIGKILL') throw tooLarge(job, 'the operating system killed the process');
+  if (sizeLimits.test(log) || /out of memory|bad_alloc/i.test(log)) throw tooLarge(job, 'an allocation failed');
+  throw new Error(`the process for ${job.file} exited with ${killedBy ?? exitCode}: ${log.trim()}`, { cause });
 }
 
 function heapFull({ kind, file }: Job, heap: number): OutOfMemoryError {

@@ -1,12 +1,14 @@
 /** The output of `pitchpole replay`. */
+
 import { Chalk } from 'chalk';
 import type { Context } from '../../controller/context.ts';
+import { counted } from '../../harness/core/measure/format.ts';
 import type { Finding, RunResult } from '../../harness/core/model/finding.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import { proofLines } from '../../reports/contract.ts';
 import { displayStatus, findingSentence } from '../../reports/model.ts';
 import { statusLabel } from '../../reports/status.ts';
-import { cycleLines, plural } from '../../reports/text.ts';
+import { cycleLines } from '../../reports/text.ts';
 
 interface ReplaySummary extends Omit<RunResult, 'history'> {
   readonly digest: string;
@@ -29,7 +31,7 @@ export function replayText(
   const chalk = new Chalk({ level: stdout.colors });
   const colors = { valid: chalk.green, unknown: chalk.yellow, invalid: chalk.red };
   const lines = [
-    [`seed ${seedText(run.seed)}`, variant, plural(run.operations, 'operation'), plural(run.faults, 'fault')]
+    [`seed ${seedText(run.seed)}`, variant, counted(run.operations, 'operation'), counted(run.faults, 'fault')]
       .filter((part) => part !== undefined)
       .join(' · '),
     `${colors[run.valid](run.valid)}${run.anomalies.length > 0 ? `: ${run.anomalies.join(', ')}` : ''}`,

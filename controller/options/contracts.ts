@@ -1,4 +1,5 @@
 /** The settings for the patterns of `implements`, whose load, faults and length come from the promises. */
+import { sumBy } from 'es-toolkit';
 import { searchHintFor } from '../../harness/assembly/search-tests.ts';
 import { serviceIn } from '../../harness/assembly/suite.ts';
 import { formatDuration } from '../../harness/core/measure/format.ts';
@@ -133,7 +134,7 @@ export function scenarioList(chosen: readonly SelectedPattern[], settings: Setti
     ...scenarios.map(({ name, about, seconds }) => `  ${name.padEnd(24)} ${`${seconds} s`.padStart(7)}  ${about}`),
     ...skipped.map(({ name, because }) => `  ${name.padEnd(24)} skipped  It ${because}.`),
   ]);
-  const total = all.reduce((sum, { seconds }) => sum + seconds, 0);
+  const total = sumBy(all, ({ seconds }) => seconds);
   lines.push('', `About ${total} s in all, plus a start of the service for each scenario (${all.length}).`);
   const hasEpisodes = chosen.some(({ pattern }) =>
     pattern.controls?.some(({ scenario }) => scenario.steps?.hasEpisodes),

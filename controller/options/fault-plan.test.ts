@@ -69,7 +69,6 @@ describe('readFaultPlan', () => {
     ['UTF-8 with a BOM and CRLF', (text) => `\uFEFF${text.replaceAll('\n', '\r\n')}`],
     ['UTF-16LE', (text) => Buffer.from(`\uFEFF${text}`, 'utf16le')],
     ['UTF-16BE', (text) => Buffer.from(`\uFEFF${text}`, 'utf16le').swap16()],
-    ['UTF-16LE without a BOM', (text) => Buffer.from(text, 'utf16le')],
   ])('reads a file in %s', (_, encode) => {
     const file = join(folder, 'plan.json');
     writeFileSync(file, encode('{ "at": "1s",\n  "of": { "nemesis": "pause", "lasts": ["1s", "2s"] } }\n'));

@@ -10,6 +10,7 @@
 
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import type * as Zod from 'zod';
 import { mapSpans, parseShare, resolveFaultPlan, type SpanInput } from '../../harness/core/model/inputs.ts';
 import type { FaultPlan, Span } from '../../harness/core/model/target.ts';
@@ -17,14 +18,14 @@ import type { Nanos } from '../../harness/core/model/types.ts';
 import { type Duration, parseDuration } from '../../harness/core/util/duration.ts';
 import { errorMessage, HarnessError } from '../../harness/core/util/errors.ts';
 import { nestingProblemOf } from '../../harness/core/util/input-limits.ts';
-import { decodeText } from '../../harness/histories/formats/decode.ts';
+import { withNewlines } from '../../harness/histories/formats/decode.ts';
 import { presets } from '../../nemeses/presets.ts';
 import { suggestion } from './values.ts';
 
 /** @throws HarnessError that names the invalid part. */
 export function readFaultPlan(text: string, name: string): readonly FaultPlan[] {
   if (Object.hasOwn(presets, text)) return presets[text as keyof typeof presets];
-  const source = /^\s*[[{]/.test(text) ? text.trim() : decodeText(readFile(text, name), text);
+  const source = /^\s*[[{]/.test(text) ? text.trim() : withNewlines(legacyHookDecode(readFile(text, name)));
   let value: unknown;
   try {
     value = JSON.parse(source);

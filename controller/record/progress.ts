@@ -5,10 +5,10 @@ import { warningsAbout } from '../../harness/applications/record/check/explain.t
 import { stepsIn } from '../../harness/applications/record/plan/plan.ts';
 import type { Repaired, RepairOptions } from '../../harness/applications/record/repair/repair.ts';
 import { isRight } from '../../harness/applications/record/repair/search.ts';
-import { formatDuration } from '../../harness/core/measure/format.ts';
+import { counted, formatDuration } from '../../harness/core/measure/format.ts';
 import { milliseconds } from '../../harness/core/model/define.ts';
 import { maskSecrets } from '../../harness/core/secrets/classify.ts';
-import { plural, visible } from '../../reports/text.ts';
+import { visible } from '../../reports/text.ts';
 import type { Context } from '../context.ts';
 import type { Stack } from './stack.ts';
 
@@ -39,8 +39,8 @@ export function showProgress({ stderr }: Context, { drain, unobserved }: Stack, 
       const { name, trial, replays } = flow;
       const took = formatDuration(milliseconds(performance.now() - startedAt));
       [startedAt, printedAt] = [performance.now(), performance.now()];
-      const outcome = isRight(trial) ? plural(stepsIn(trial.plan, 'flow').length, 'step') : 'not repaired';
-      print(`  ${name}: ${outcome}, after ${plural(replays, 'replay')} in ${took}`);
+      const outcome = isRight(trial) ? counted(stepsIn(trial.plan, 'flow').length, 'step') : 'not repaired';
+      print(`  ${name}: ${outcome}, after ${counted(replays, 'replay')} in ${took}`);
       for (const remark of isRight(trial) ? remarksOn(flow) : []) print(`    ${remark}`);
     },
   };

@@ -20,9 +20,10 @@ import {
   type Site,
   variableNotes,
 } from '../../harness/applications/record/write/config.ts';
+import { counted } from '../../harness/core/measure/format.ts';
 import { errorMessage, HarnessError } from '../../harness/core/util/errors.ts';
 import type { Service } from '../../harness/service/service.ts';
-import { plural, visible } from '../../reports/text.ts';
+import { visible } from '../../reports/text.ts';
 import type { Context } from '../context.ts';
 import { openProject } from '../lookup.ts';
 import { type LiveRecording, recordLive, requireInput } from './live.ts';
@@ -104,8 +105,8 @@ function writeConfig(
   const endpoints = plans.flatMap(({ steps }) => steps.flatMap(({ exchange }) => exchange.to ?? []));
   create(file, configText(site, linesWith(endpoints), program), site, program);
   const uploads =
-    program.uploads.size === 0 ? '' : `, and ${site.uploads} with ${plural(program.uploads.size, 'uploaded file')}`;
-  stderr.write(`Created ${relative(folder, file)} with ${plural(flows.length, 'flow')}${uploads}.\n`);
+    program.uploads.size === 0 ? '' : `, and ${site.uploads} with ${counted(program.uploads.size, 'uploaded file')}`;
+  stderr.write(`Created ${relative(folder, file)} with ${counted(flows.length, 'flow')}${uploads}.\n`);
   for (const note of variableNotes(program, plans)) stderr.write(`  ${visible(note)}\n`);
   return program;
 }

@@ -1,13 +1,14 @@
 /** Finds the tasks in a recording, and refuses one that has none or is too large. */
 
+import { sumBy } from 'es-toolkit';
 import { type Exchange, isStatic, lineOf } from '../../harness/applications/record/capture/exchange.ts';
 import { firstPlan } from '../../harness/applications/record/plan/plan.ts';
 import { selectRequests } from '../../harness/applications/record/plan/requests.ts';
 import { type Task, tasksIn } from '../../harness/applications/record/plan/split.ts';
 import { stepsFor } from '../../harness/applications/record/plan/steps.ts';
 import { isOnlyLogin } from '../../harness/applications/record/repair/starts.ts';
+import { counted } from '../../harness/core/measure/format.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
-import { plural } from '../../reports/text.ts';
 import type { Context } from '../context.ts';
 
 /** Of one flow. `races` tries pairs of steps, so its time grows with the square of their number. */
@@ -35,7 +36,7 @@ export async function findTasks({ stderr }: Context, exchanges: readonly Exchang
   for (const exchange of refused.slice(0, maxListed))
     stderr.write(`Left out, because it was refused: ${lineOf(exchange)}\n`);
   if (refused.length > maxListed)
-    stderr.write(`Left out ${plural(refused.length - maxListed, 'more refused write')}.\n`);
+    stderr.write(`Left out ${counted(refused.length - maxListed, 'more refused write')}.\n`);
 
   const all = tasksIn(requests).filter(
     (task) => writesOf(task) > 0 && !isOnlyLogin(firstPlan(stepsFor(task.requests))),
@@ -52,16 +53,16 @@ export async function findTasks({ stderr }: Context, exchanges: readonly Exchang
     .filter((task) => !tasks.includes(task))
     .map(
       (task) =>
-        `A task of ${plural(writesOf(task), 'write')} that depend on each other is too long (limit: ${maxWrites}).`,
+        `A task of ${counted(writesOf(task), 'write')} that depend on each other is too long (limit: ${maxWrites}).`,
     );
   if (tasks.length === 0) throw badInput(problems[0] ?? '', 'Record a shorter task.');
-  const count = tasks.reduce((sum, task) => sum + task.count, 0);
-  if (count > 1) stderr.write(`Found ${count} independent tasks of ${plural(tasks.length, 'shape')}.\n`);
+  const count = sumBy(tasks, (task) => task.count);
+  if (count > 1) stderr.write(`Found ${count} independent tasks of ${counted(tasks.length, 'shape')}.\n`);
   return { tasks, problems };
 }
 
 function refuseLarge(exchanges: readonly Exchange[]): void {
-  const megabytes = Math.ceil(exchanges.reduce((sum, { response }) => sum + response.length, 0) / 1e6);
+  const megabytes = Math.ceil(sumBy(exchanges, ({ response }) => response.length) / 1e6);
   const hint = 'Record fewer tests at a time.';
   if (megabytes > maxResponseMegabytes)
     throw badInput(
@@ -70,7 +71,7 @@ function refuseLarge(exchanges: readonly Exchange[]): void {
     );
   if (exchanges.length > maxRequests)
     throw badInput(
-      `The recording has ${plural(exchanges.length, 'request')} besides static files (limit: ${maxRequests.toLocaleString('en')}).`,
+      `The recording has ${counted(exchanges.length, 'request')} besides static files (limit: ${maxRequests.toLocaleString('en')}).`,
       hint,
     );
 }

@@ -6,6 +6,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { sumBy } from 'es-toolkit';
 import type { KnownFailure } from '../../harness/config.ts';
 import { configPatternIds } from '../../harness/configuration/probes.ts';
 import { type Finding, type SuiteResult, shardText } from '../../harness/core/model/finding.ts';
@@ -147,7 +148,7 @@ async function runAndStore(context: Context, request: Request, produce: Produce)
       world,
       baseSeed,
       seeds,
-      milliseconds: findings.reduce((sum, { milliseconds }) => sum + milliseconds, 0),
+      milliseconds: sumBy(findings, ({ milliseconds }) => milliseconds),
       ...(warnings.length > 0 && { warnings }),
       ...produced,
       findings,

@@ -3,6 +3,7 @@
  * reproduce, so each combination of workload and fault becomes a pattern that it must pass.
  */
 
+import { mapValues } from 'es-toolkit';
 import { recordedClient } from '../applications/points/recorded/client.ts';
 import { withPointTests } from '../applications/points/tests.ts';
 import { actionsWorkload } from '../core/measure/application.ts';
@@ -198,7 +199,7 @@ function callingHooks(
       "Add one, such as `faults: { compaction: ['hooks', 'kill'] }`.",
     );
   }
-  return Object.fromEntries(Object.entries(clients).map(([name, client]) => [name, withHooks(client, hooks, http)]));
+  return mapValues(clients, (client) => withHooks(client, hooks, http));
 }
 
 const clientNodesOf = (roles: ReturnType<Target['roles']>): readonly NodeId[] =>

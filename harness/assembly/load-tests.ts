@@ -1,5 +1,6 @@
 /** The tests of a user's service: one pattern for each combination of workload and fault. */
 
+import { mapValues } from 'es-toolkit';
 import { nemesesOf } from '../core/faults/fault-plan.ts';
 import { actionsWorkload } from '../core/measure/application.ts';
 import { milliseconds, seconds } from '../core/model/define.ts';
@@ -133,9 +134,7 @@ function testsOf(service: TestedService, nodes: readonly NodeId[]): Readonly<Rec
     const onLinks = plan === 'partition' || plan === 'links' ? rounds[plan] : undefined;
     return onLinks === undefined ? repeated(plan) : (inRounds(onLinks).faults[0] as FaultPlan);
   };
-  return Object.fromEntries(
-    Object.entries(faults).map(([name, plans]) => [name, { faults: plans.map(together), duration: usualDuration }]),
-  );
+  return mapValues(faults, (plans) => ({ faults: plans.map(together), duration: usualDuration }));
 }
 
 const isList = (faults: NonNullable<TestedService['faults']>): faults is readonly string[] => Array.isArray(faults);

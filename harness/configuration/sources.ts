@@ -1,6 +1,8 @@
 /** Loads the file of one role with everything that it includes, and applies `--set` to it. */
+
 import { existsSync, readdirSync, readlinkSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, posix, resolve } from 'node:path';
+import { escapeRegExp } from 'es-toolkit';
 import type { ConfigSetting, FileRole, Include, Syntax } from '../core/model/configuration.ts';
 import type { Adaptation, Place } from '../core/model/configuration-report.ts';
 import { relativePath } from '../core/util/shell.ts';
@@ -158,7 +160,7 @@ function findIncluded({ path, isOptional = path.includes('*') }: Include, { file
 function matchesOf(pattern: string): string[] {
   const [folder, name] = [dirname(pattern), basename(pattern)];
   if (!name.includes('*')) return existsSync(pattern) || linkTargetOf(pattern) !== undefined ? [pattern] : [];
-  const literals = name.split('*').map((literal) => literal.replace(/\W/g, '\\$&'));
+  const literals = name.split('*').map(escapeRegExp);
   const matcher = new RegExp(`^(?!\\.)${literals.join('.*')}$`);
   const entries = existsSync(`${folder}/`) ? readdirSync(folder, { withFileTypes: true }) : [];
   return entries

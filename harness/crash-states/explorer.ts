@@ -1,5 +1,6 @@
 /** The one run of `crash-states`: record, plan, and try one state of each point after the other, under the points' ledger. */
 
+import { sumBy } from 'es-toolkit';
 import { OutOfTime, type Tally, withinBudget } from '../applications/points/budget.ts';
 import { Ledger } from '../applications/points/ledger.ts';
 import { noSuchPoint } from '../applications/points/plan/selection.ts';
@@ -202,7 +203,7 @@ export class StoreExplorer implements Explorer {
    */
   async #tryAll(queue: StatePoint[], search: DiskSearch, { cluster }: Controls): Promise<void> {
     const failures = new Map<StatePoint, Tried>();
-    const total = queue.reduce((sum, { states }) => sum + states.length, 0);
+    const total = sumBy(queue, ({ states }) => states.length);
     const spent = new Map<StatePoint, Nanos>();
     let left = total;
     for (const [position, point] of queue.entries()) {

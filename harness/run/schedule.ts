@@ -4,6 +4,7 @@
  *
  * Each part of the plan has its own random stream, so adding or removing a part does not move the other parts' faults.
  */
+import { sum } from 'es-toolkit';
 import type { FaultPlan, FaultRule, Span } from '../core/model/target.ts';
 import type { Nanos, ScheduledFault } from '../core/model/types.ts';
 
@@ -112,7 +113,7 @@ function length(span: Span, { random, runDuration }: Window): Nanos {
 }
 
 function byWeight(weights: readonly number[], random: Draws): number {
-  let left = random.unit() * weights.reduce((sum, weight) => sum + weight, 0);
+  let left = random.unit() * sum(weights);
   for (let index = 0; index < weights.length - 1; index++) {
     left -= weights[index] as number;
     if (left < 0) return index;

@@ -1,5 +1,4 @@
-import { existsSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import which from 'which';
 import type { ImageRecipe, Target } from '../core/model/target.ts';
 import { HarnessError } from '../core/util/errors.ts';
 
@@ -14,8 +13,7 @@ const imageTools = [
 /** Whether the package managers that build the target's image are on the PATH. */
 export const hasImageTools = ({ system }: Pick<Target, 'system'>, path = process.env.PATH ?? ''): boolean =>
   imageTools.every(
-    ([source, tool]) =>
-      !uses(system?.image, source) || path.split(delimiter).some((folder) => existsSync(join(folder, tool))),
+    ([source, tool]) => !uses(system?.image, source) || which.sync(tool, { path, nothrow: true }) !== null,
   );
 
 const uses = (recipe: ImageRecipe | undefined, source: keyof ImageRecipe): boolean =>

@@ -5,6 +5,7 @@
  * The history's header records the drawn values. A scripted run uses them instead of drawing again.
  */
 
+import { mapValues } from 'es-toolkit';
 import type { Scenario } from '../core/model/target.ts';
 import type { VariantSettings } from '../core/model/types.ts';
 import type { Test } from '../core/test/test.ts';
@@ -45,7 +46,7 @@ export function drawVaried<T extends Config>(config: T): T {
 
 /** Each name has its own random stream, so adding one does not change the others. */
 const pickEach = <T>(choices: Readonly<Record<string, readonly T[]>>, random: Random): Record<string, T> =>
-  Object.fromEntries(Object.entries(choices).map(([name, values]) => [name, random.split(name).pick(values)]));
+  mapValues(choices, (values, name) => random.split(name).pick(values));
 
 const pick = (from: VariantSettings, names: readonly string[]): VariantSettings =>
   Object.fromEntries(names.flatMap((name) => (name in from ? [[name, from[name] as string]] : [])));

@@ -1,5 +1,6 @@
 /** Turns the tests of a pattern into jobs, which count their runs and save their progress. */
 
+import { sum } from 'es-toolkit';
 import { withoutPlans } from '../core/matrix/fault-matrix.ts';
 import type { Finding, TestResult } from '../core/model/finding.ts';
 import { isSystem } from '../core/model/target-kinds.ts';
@@ -78,9 +79,9 @@ export function jobsOf(
   const state: PatternState = { results: [], remaining: plan.length };
   const progressOf = (name: string): TestProgress => log?.tests[progressKey(pattern.id, name)] ?? noProgress;
   const saved = plan.map(({ test }) => progressOf(test.name));
-  const searchedBefore = sumOf(saved.map(({ searched }) => searched.tried));
-  let done = searchedBefore + sumOf(saved.map((progress) => lengthOf(progress.done)));
-  let planned = searchedBefore + sumOf(plan.map(({ share }) => (share.to - share.from) * repeat));
+  const searchedBefore = sum(saved.map(({ searched }) => searched.tried));
+  let done = searchedBefore + sum(saved.map((progress) => lengthOf(progress.done)));
+  let planned = searchedBefore + sum(plan.map(({ share }) => (share.to - share.from) * repeat));
   all.done += done;
   all.planned += planned;
   const notify = (news: Pick<SuiteProgress, 'doing' | 'isStep' | 'isMidRun' | 'failure' | 'at'>): void =>
@@ -136,8 +137,6 @@ const isBrief = ({ pattern, brief = false }: SuitePattern, { resume }: SuiteOpti
 
 export const isSampled = (chosen: SuitePattern, options: SuiteOptions): boolean =>
   chosen.pattern.isGenerated === true && isBrief(chosen, options);
-
-const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, number) => sum + number, 0);
 
 export function findingOf({ pattern, target, state }: Job, world: WorldKind): Finding {
   return {

@@ -3,6 +3,7 @@
  * load that is too high by itself says nothing about triggers. Only goodput is measured, so no checker runs.
  */
 
+import { mapValues } from 'es-toolkit';
 import { rulesOf } from '../core/faults/fault-plan.ts';
 import { recoveredAt } from '../core/measure/series.ts';
 import type { StabilityField, StabilityMap } from '../core/model/experiments/stability.ts';
@@ -81,7 +82,7 @@ export async function measureRecovery(
 }
 
 const withoutCheckers = (workloads: Registry['workloads']): Registry['workloads'] =>
-  Object.fromEntries(Object.entries(workloads).map(([name, workload]) => [name, { ...workload, checkers: () => [] }]));
+  mapValues(workloads, (workload) => ({ ...workload, checkers: () => [] }));
 
 function lateShare({ operations }: History, from: Nanos, to: Nanos): number {
   const calls = operations.filter(({ calledAt, phase }) => phase !== 'final' && calledAt >= from && calledAt < to);

@@ -1,6 +1,6 @@
 /** Puts the comparison with earlier nights into the words that all reporters use. */
 
-import { formatCount, formatDuration } from '../../harness/core/measure/format.ts';
+import { counted, formatCount, formatDuration } from '../../harness/core/measure/format.ts';
 import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
 import { worstValues } from '../../harness/core/nights/measurements.ts';
 import type { FailureChange, MeasurementTrend, NightlyChanges } from '../../harness/core/nights/model.ts';
@@ -10,7 +10,7 @@ import { seedText } from '../../harness/core/util/random.ts';
 import { type Entry, entryName } from '../entries.ts';
 import { displayStatus, unrelatedAnomaliesOf } from '../model.ts';
 import { needsAttention, outcomeGlyphs, outcomes } from '../status.ts';
-import { plural, visible } from '../text.ts';
+import { visible } from '../text.ts';
 
 export interface ChangeRow {
   readonly label: string;
@@ -60,7 +60,7 @@ export function mostUrgentFirst(suite: SuiteResult): Finding[] {
 /** Undefined if there is no earlier night. */
 export function changesHeading({ nights, failures }: NightlyChanges): string | undefined {
   if (nights.length === 0) return undefined;
-  const heading = `Compared with ${plural(nights.length, 'earlier run')}`;
+  const heading = `Compared with ${counted(nights.length, 'earlier run')}`;
   if (failures.some(({ change }) => change === 'new')) return heading;
   return `${heading}: ${failures.some(isBack) ? 'an earlier failure is back' : 'no new failures'}`;
 }

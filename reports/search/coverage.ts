@@ -2,7 +2,7 @@
 
 import { describeExemptions } from '../../harness/core/exemptions/exemptions.ts';
 import { episodesOf } from '../../harness/core/measure/episodes.ts';
-import { formatCount, formatLongDuration } from '../../harness/core/measure/format.ts';
+import { counted, formatCount, formatLongDuration } from '../../harness/core/measure/format.ts';
 import { isOk } from '../../harness/core/measure/outcomes.ts';
 import { injectedFaults } from '../../harness/core/measure/phases.ts';
 import type { Finding, TestResult } from '../../harness/core/model/finding.ts';
@@ -22,7 +22,7 @@ import { coverageOfAssertions } from '../../harness/core/self-checks/verdicts.ts
 import { groupsOf } from '../../harness/core/util/groups.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import { codeOf } from '../reached-code.ts';
-import { durationText, plural, sentence } from '../text.ts';
+import { durationText, sentence } from '../text.ts';
 
 export interface CoveragePage {
   readonly title: string;
@@ -68,7 +68,7 @@ export function coveragePage(finding: Finding, result: TestResult): CoveragePage
     totals: [
       ['real time', durationText((search ?? shown ?? finding).milliseconds * 1e6)],
       [finding.world === 'sim' ? 'simulated time' : 'time of the histories', roundedText(length)],
-      [`of ${plural(succeeded + failed, 'operation')} succeeded`, formatCount(succeeded)],
+      [`of ${counted(succeeded + failed, 'operation')} succeeded`, formatCount(succeeded)],
       ...labelledCounts(counts, ['seen', 'effects']).map(({ label, count }) => [label, formatCount(count)] as const),
     ],
     clock: search

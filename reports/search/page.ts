@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { episodesOf } from '../../harness/core/measure/episodes.ts';
-import { formatCount } from '../../harness/core/measure/format.ts';
+import { counted, formatCount } from '../../harness/core/measure/format.ts';
 import {
   type Finding,
   type RunResult,
@@ -19,7 +19,7 @@ import { shrinkageOf, type ViolationEntry, violationsOf } from '../entries.ts';
 import { displayStatus, findingReplay, shrunkBySteps, shrunkSize, violationOf } from '../model.ts';
 import { storedReplay } from '../replay-command.ts';
 import type { DisplayStatus } from '../status.ts';
-import { durationText, plural, sentence } from '../text.ts';
+import { durationText, sentence } from '../text.ts';
 import { readTrace, withMasked } from '../trace/stored.ts';
 import { type CoveragePage, coveragePage } from './coverage.ts';
 import { type CaseTrace, caseTrace } from './trace.ts';
@@ -112,12 +112,12 @@ function summaryOf(
   suite: SuiteResult,
 ): string | undefined {
   const { outcome, search, tried, because, inconclusive } = result;
-  const runs = plural(tried, search === undefined ? 'run' : 'trial');
+  const runs = counted(tried, search === undefined ? 'run' : 'trial');
   if (outcome === 'PASS') return `No violation in ${runs}.`;
   const failures = cases.filter(({ anomaly }) => anomaly !== undefined).length;
   if (violationOf(finding) !== undefined) {
     const undecided = inconclusive > 0 ? `, and ${formatCount(inconclusive)} without a verdict` : '';
-    return cases.length === 1 ? undefined : `${plural(failures, 'distinct failure')} in ${runs}${undecided}.`;
+    return cases.length === 1 ? undefined : `${counted(failures, 'distinct failure')} in ${runs}${undecided}.`;
   }
   // The cases give the reasons.
   const isExplained = outcome === 'INCONCLUSIVE' && cases.length > failures && !suite.interrupted && !suite.missing;
@@ -161,8 +161,8 @@ function originOf({ run, result }: ViolationEntry): string {
   const shrunk = shrunkBySteps(result);
   const seed = seedText((result.shown ?? run).seed);
   const found = failure
-    ? `Found after ${durationText(failure.foundAfterMs * 1e6)} on seed ${seed}, in ${formatCount(failure.trials)} of ${plural(tried, 'trial')}.`
-    : `Found on seed ${seed}.${tried > 1 ? ` ${formatCount(failedSeeds.length)} of ${plural(tried, 'run')} failed.` : ''}`;
+    ? `Found after ${durationText(failure.foundAfterMs * 1e6)} on seed ${seed}, in ${formatCount(failure.trials)} of ${counted(tried, 'trial')}.`
+    : `Found on seed ${seed}.${tried > 1 ? ` ${formatCount(failedSeeds.length)} of ${counted(tried, 'run')} failed.` : ''}`;
   return [
     found,
     ...(shrunk?.run === run ? [`Shrunk to ${shrunkSize(shrunk)}.`] : []),

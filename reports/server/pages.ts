@@ -1,7 +1,7 @@
 /** The pages of `pitchpole serve`: the run list and the comparison of two runs. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import { formatCount } from '../../harness/core/measure/format.ts';
+import { counted, formatCount } from '../../harness/core/measure/format.ts';
 import { Table } from '../html/view/table.ts';
 import {
   countOutcomes,
@@ -13,7 +13,7 @@ import {
   statusGlyph,
   statusLabel,
 } from '../status.ts';
-import { durationText, plural } from '../text.ts';
+import { durationText } from '../text.ts';
 import {
   type Change,
   changesBetween,
@@ -40,7 +40,7 @@ export function RunsPage({ overview, disconnected = false }: { overview: Overvie
       <p role="status">${disconnected ? 'The server is not responding. Restart `pitchpole serve`.' : ''}</p></header>
     ${live.map((run) => html`<${Live} key=${run.id} run=${run} />`)}
     ${runs.length === 0 ? html`<p>No finished runs yet. Start one with <code>npx pitchpole run</code>.</p>` : html`<${Runs} runs=${runs} />`}
-    ${older === 0 ? null : html`<p class="quiet">${plural(older, 'older run')} not shown.</p>`}
+    ${older === 0 ? null : html`<p class="quiet">${counted(older, 'older run')} not shown.</p>`}
     ${trends.length === 0 ? null : html`<${Trends} trends=${trends} />`}
   </main>` as VNode;
 }
@@ -51,10 +51,10 @@ function Live({ run }: { run: Overview['live'][number] }): VNode {
   const bad = done.filter(({ status }) => needsAttention(status));
   return html`<section><h2>Running now: ${dateOf(id)}</h2>
     <p><progress aria-label="Patterns finished" max=${patterns.length} value=${done.length}></progress>
-      ${` ${formatCount(done.length)} of ${plural(patterns.length, 'pattern')} in ${world === 'sim' ? 'the simulator' : world}`}${all === undefined ? '' : `, ${formatCount(all.done)} of ${plural(all.planned, 'run')}`}</p>
+      ${` ${formatCount(done.length)} of ${counted(patterns.length, 'pattern')} in ${world === 'sim' ? 'the simulator' : world}`}${all === undefined ? '' : `, ${formatCount(all.done)} of ${counted(all.planned, 'run')}`}</p>
     <ul class="plain">${running.map(
       ({ pattern, done: finished, planned, doing }) =>
-        html`<li key=${pattern}><code>${pattern}</code>: ${formatCount(finished)} of ${plural(planned, 'run')}${doing === undefined ? '' : `, ${doing}`}</li>`,
+        html`<li key=${pattern}><code>${pattern}</code>: ${formatCount(finished)} of ${counted(planned, 'run')}${doing === undefined ? '' : `, ${doing}`}</li>`,
     )}</ul>
     ${bad.length === 0 ? null : html`<ul class="plain">${bad.map(({ pattern, status, sentence }) => html`<li key=${pattern}><${Status} status=${status} /> <code>${pattern}</code>: ${sentence}</li>`)}</ul>`}
   </section>` as VNode;
@@ -124,7 +124,7 @@ function sinceText({ points }: Trend): string {
   const [last, first] = [points[before], points[before + 1]];
   if (first === undefined || last === undefined)
     return points.length === 1 ? words : `${words} in all ${points.length} runs`;
-  const runs = plural(points.length - before - 1, 'run');
+  const runs = counted(points.length - before - 1, 'run');
   return `${words} since ${dateOf(first.run)} (${runs}); before that ${statusLabel(last.status)}`;
 }
 
@@ -153,7 +153,7 @@ export function ComparePage({ before, after }: { before: Compared; after: Compar
     )}<//>` as VNode;
   return html`<main class="live index">
     <header class="verdict"><p class="crumb"><a href="./">All runs</a></p><h1>Run comparison</h1>
-      <p class="sentence">${different.length === 0 ? 'Every pattern has the same result in both runs.' : `The result changed for ${formatCount(different.length)} of ${plural(changes.length, 'pattern')}.`}</p></header>
+      <p class="sentence">${different.length === 0 ? 'Every pattern has the same result in both runs.' : `The result changed for ${formatCount(different.length)} of ${counted(changes.length, 'pattern')}.`}</p></header>
     ${different.length === 0 ? null : html`<section><h2>Changed</h2>${table('Changed', different)}</section>`}
     <section><h2>Runs</h2><${Table} label="Runs" heads=${heads}>
       <tr><th scope="row">report</th>${sides.map((side) => html`<td>${name(side)}</td>`)}</tr>

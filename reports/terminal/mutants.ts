@@ -1,6 +1,6 @@
 /** Terminal output of `pitchpole mutate`: the surviving mutants, most relevant first, and the score. */
 import { Chalk, type ChalkInstance } from 'chalk';
-import { formatCount } from '../../harness/core/measure/format.ts';
+import { counted, formatCount } from '../../harness/core/measure/format.ts';
 import {
   breakdownOf,
   type Category,
@@ -9,7 +9,7 @@ import {
   scoreOf,
 } from '../../harness/core/model/experiments/mutants.ts';
 import type { Screen } from '../reporter.ts';
-import { durationText, plural, replayCommand } from '../text.ts';
+import { durationText, replayCommand } from '../text.ts';
 
 /** The HTML report lists the rest. */
 const maxListed = 20;
@@ -21,7 +21,7 @@ export function mutantsText(result: MutationResult, { colors }: Pick<Screen, 'co
   const rest = open.length - maxListed;
   return [
     ...open.slice(0, maxListed).flatMap((mutant) => [...linesOf(mutant, chalk), '']),
-    ...(rest > 0 ? [chalk.dim(`… and ${plural(rest, 'more', 'more')}, in the report`), ''] : []),
+    ...(rest > 0 ? [chalk.dim(`… and ${counted(rest, 'more', 'more')}, in the report`), ''] : []),
     ...unreachedLines(result.mutants, chalk),
     scoreSentence(result, chalk),
     ...breakdownRows(result).map(({ count, share, label }) => `${count.padStart(7)} ${share.padStart(4)}  ${label}`),
@@ -48,8 +48,8 @@ export function meaningOf({ status, runs, differed, because = '' }: MutantResult
   switch (status) {
     case 'survived':
       return differed === 0
-        ? `changed nothing in ${plural(runs, 'run')}; may be equivalent`
-        : `changed ${formatCount(differed)} of ${plural(runs, 'run')}, but no checker failed`;
+        ? `changed nothing in ${counted(runs, 'run')}; may be equivalent`
+        : `changed ${formatCount(differed)} of ${counted(runs, 'run')}, but no checker failed`;
     case 'unknown':
       return `no checker failed, and some runs were inconclusive (${because})`;
     case 'unjudged':
@@ -113,13 +113,13 @@ export function scoreText({ mutants }: Pick<MutationResult, 'mutants'>): string 
   const { found, missed } = scoreOf(mutants);
   const total = found + missed;
   const { 'client-checker': visible, unclassified, unreached, untried, error } = breakdownOf(mutants);
-  const score = `${shareOf(found, total)} detected (${formatCount(found)} of ${plural(total, 'mutant')})`;
+  const score = `${shareOf(found, total)} detected (${formatCount(found)} of ${counted(total, 'mutant')})`;
   return [
     total === 0 ? 'no mutant was scored' : score,
     ...(total === 0 || unclassified > 0 ? [] : [`${shareOf(visible, total)} by a checker of client-visible behaviour`]),
     ...(unreached === 0 ? [] : [`${formatCount(unreached)} never reached`]),
     ...(untried === 0 ? [] : [`${formatCount(untried)} not tried`]),
-    ...(error === 0 ? [] : [plural(error, 'error')]),
+    ...(error === 0 ? [] : [counted(error, 'error')]),
   ].join(', ');
 }
 

@@ -1,7 +1,8 @@
 /** The terminal's list of results: a line for a target, a pattern or a scenario. */
 
 import type { ChalkInstance } from 'chalk';
-import { anomaliesTitle, formatCount } from '../../harness/core/measure/format.ts';
+import { sumBy } from 'es-toolkit';
+import { anomaliesTitle, counted, formatCount } from '../../harness/core/measure/format.ts';
 import type { TestResult } from '../../harness/core/model/finding.ts';
 import { type Finding, runName } from '../../harness/core/model/finding.ts';
 import { describeSearch } from '../../harness/core/search/trials.ts';
@@ -32,8 +33,9 @@ import {
   statusGlyph,
   statusLabel,
 } from '../status.ts';
-import { durationText, plural, visible, wrap } from '../text.ts';
+import { durationText, visible } from '../text.ts';
 import { searchSummary } from './search-summary.ts';
+import { wrap } from './wrap.ts';
 
 const labelWidth = Math.max(...displayStatuses.map((status) => statusLabel(status).length));
 
@@ -51,12 +53,12 @@ export function targetLine(
   if (passed.length === 0) return undefined;
   const tests = passed.flatMap((finding) => finding.tests);
   const reproduced = tests.filter(ranBuggy).length;
-  const runs = tests.reduce((sum, result) => sum + runsOf(result), 0);
+  const runs = sumBy(tests, (result) => runsOf(result));
   const least = reproduced === 0 ? minSuccessRateText(tests) : undefined;
   const details = [
-    passed.length === tested ? plural(tested, 'pattern') : `${passed.length} of ${plural(tested, 'pattern')} passed`,
-    ...(reproduced === 0 ? [] : [`${plural(reproduced, 'flaw')} reproduced`]),
-    plural(runs, 'run'),
+    passed.length === tested ? counted(tested, 'pattern') : `${passed.length} of ${counted(tested, 'pattern')} passed`,
+    ...(reproduced === 0 ? [] : [`${counted(reproduced, 'flaw')} reproduced`]),
+    counted(runs, 'run'),
     ...(least === undefined ? [] : [`${least} of operations succeeded`]),
   ];
   const worst = outcomes.find((outcome) => findings.some((one) => outcomeOf(displayStatus(one)) === outcome)) ?? 'PASS';
@@ -139,7 +141,7 @@ function missingText(finding: Finding): string | undefined {
 function runsText(finding: Finding): string {
   const sabotages = finding.tests.filter(isSabotage);
   const caught = sabotages.filter(({ outcome }) => outcome === 'PASS').length;
-  if (sabotages.length > 0) return `${caught} of ${plural(sabotages.length, 'kind')} caught`;
+  if (sabotages.length > 0) return `${caught} of ${counted(sabotages.length, 'kind')} caught`;
   const sweep = sweepOf(finding);
   if (sweep !== undefined) return pointTotals(sweep);
   const [buggy, fixed] = [buggyText(finding), passText(finding)];
@@ -166,11 +168,11 @@ function passText(finding: Finding): string {
   const { tests, outcome } = finding;
   const failedSeed = violationOf(finding)?.decisiveRun?.seed ?? tests.flatMap(({ failedSeeds }) => failedSeeds)[0];
   if (failedSeed !== undefined) return `failed on seed ${seedText(failedSeed)}`;
-  const tried = tests.reduce((sum, result) => sum + result.tried, 0);
-  const unknown = tests.reduce((sum, result) => sum + result.inconclusive, 0);
+  const tried = sumBy(tests, (result) => result.tried);
+  const unknown = sumBy(tests, (result) => result.inconclusive);
   if (tried === 0) return '';
   // An aborted run is counted as tried, but did not pass.
-  if (outcome === 'ERROR') return plural(tried, 'run');
-  if (unknown === tried) return `${plural(tried, 'run')} inconclusive`;
-  return `${plural(tried - unknown, 'run')} passed${unknown > 0 ? `, ${formatCount(unknown)} inconclusive` : ''}`;
+  if (outcome === 'ERROR') return counted(tried, 'run');
+  if (unknown === tried) return `${counted(tried, 'run')} inconclusive`;
+  return `${counted(tried - unknown, 'run')} passed${unknown > 0 ? `, ${formatCount(unknown)} inconclusive` : ''}`;
 }

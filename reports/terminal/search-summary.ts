@@ -1,13 +1,14 @@
 /** What the terminal says about the rounds of a search or a long run: a few lines, and with `--verbose` all counts. */
 
-import { formatCount } from '../../harness/core/measure/format.ts';
+import { sum } from 'es-toolkit';
+import { counted, formatCount } from '../../harness/core/measure/format.ts';
 import type { TestResult } from '../../harness/core/model/finding.ts';
 import { describeCounts } from '../../harness/core/search/count-labels.ts';
 import { type Heading, itemsUnder, type SearchCoverage, searchCoverageOf } from '../../harness/core/search/coverage.ts';
 import { describeStepCounts } from '../../harness/core/search/step-counts.ts';
 import { describeTrials, inconclusiveText } from '../../harness/core/search/trials.ts';
 import { leftOutBy } from '../../harness/core/test/concerns.ts';
-import { plural, sentence } from '../text.ts';
+import { sentence } from '../text.ts';
 
 const maxAssertions = 3;
 
@@ -33,15 +34,14 @@ export function searchSummary(result: TestResult, isVerbose: boolean): string[] 
 }
 
 function totalsIn({ counts }: SearchCoverage): string {
-  const sumOf = (heading: Heading): number =>
-    Object.values(itemsUnder(counts, heading)).reduce((sum, one) => sum + one, 0);
+  const sumOf = (heading: Heading): number => sum(Object.values(itemsUnder(counts, heading)));
   const leaderChanges = counts.seen?.leaderChanges;
   const sites = counts.crashSites?.tried;
   return [
-    plural(sumOf('rounds'), 'round'),
-    plural(sumOf('moves'), 'move'),
-    ...(leaderChanges === undefined ? [] : [plural(leaderChanges, 'leader change')]),
-    ...(sites === undefined ? [] : [`${plural(sites, 'crash site')} tried`]),
+    counted(sumOf('rounds'), 'round'),
+    counted(sumOf('moves'), 'move'),
+    ...(leaderChanges === undefined ? [] : [counted(leaderChanges, 'leader change')]),
+    ...(sites === undefined ? [] : [`${counted(sites, 'crash site')} tried`]),
   ].join(', ');
 }
 

@@ -7,7 +7,7 @@
  */
 
 import { Chalk, type ChalkInstance } from 'chalk';
-import { formatCount } from '../../harness/core/measure/format.ts';
+import { counted, formatCount } from '../../harness/core/measure/format.ts';
 import { type Coverage, type Finding, type SuiteResult, shardText } from '../../harness/core/model/finding.ts';
 import { isKnown } from '../../harness/core/test/known.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
@@ -30,7 +30,7 @@ import { linesBesideKnown, partialText, skippedScenariosText, untestedServices }
 import { codeLines } from '../reached-code.ts';
 import type { Reporter, Screen, SuiteProgress, SuiteStart } from '../reporter.ts';
 import { needsAttention, outcomeGlyphs, outcomesText } from '../status.ts';
-import { durationText, plural, visible } from '../text.ts';
+import { durationText, visible } from '../text.ts';
 import { unpromisedOf } from '../unpromised.ts';
 import { failureDetails } from './failure-details.ts';
 import { pointTables, withoutRepeats } from './points.ts';
@@ -223,9 +223,9 @@ const acceptedText = ({ until, because }: NonNullable<Finding['accepted']>): str
   `accepted until ${until}${because === undefined ? '' : `: ${because}`}`;
 
 function headline({ version, world, baseSeed, seeds, patterns, shard, search }: SuiteStart): string {
-  const amount = search === undefined ? `${plural(seeds, 'seed')} each` : `search for ${durationText(search)}`;
+  const amount = search === undefined ? `${counted(seeds, 'seed')} each` : `search for ${durationText(search)}`;
   const each = `${amount}${shard === undefined ? '' : ` · shard ${shardText(shard)}`}`;
-  return `pitchpole ${version} · ${world} · ${plural(patterns.length, 'pattern')} · ${each} · base seed ${seedText(baseSeed)}`;
+  return `pitchpole ${version} · ${world} · ${counted(patterns.length, 'pattern')} · ${each} · base seed ${seedText(baseSeed)}`;
 }
 
 function liveLine(
@@ -236,7 +236,7 @@ function liveLine(
   const share = planned === 0 ? 0 : done / planned;
   const bar = '━'.repeat(Math.round(share * 20)).padEnd(20, '╌');
   // A test that reports its steps counts them itself.
-  const runs = isStep === undefined ? `${bar} ${formatCount(done)} of ${plural(planned, 'run')} ` : '';
+  const runs = isStep === undefined ? `${bar} ${formatCount(done)} of ${counted(planned, 'run')} ` : '';
   const line = ` … ${pattern.padEnd(width)} ${runs} ${visible(doing)}`;
   return line.slice(0, Math.max(20, columns - 1));
 }
@@ -265,11 +265,11 @@ export function paceText({ all }: Pick<SuiteProgress, 'all'>, elapsed: number, s
 /** How many of the target's marked code paths were reached, and which were reached too rarely. */
 function coverageLine({ target, marks }: Coverage): string {
   const short = marks.filter(({ runs, wanted }) => runs < wanted);
-  const reached = `${target}: ${marks.length - short.length} of ${plural(marks.length, 'code path')} covered`;
+  const reached = `${target}: ${marks.length - short.length} of ${counted(marks.length, 'code path')} covered`;
   const missing = short.map(({ name, runs, wanted }) =>
     runs === 0
       ? `“${name}” never reached`
-      : `“${name}” reached in ${plural(runs, 'run')} (expected: ${formatCount(wanted)})`,
+      : `“${name}” reached in ${counted(runs, 'run')} (expected: ${formatCount(wanted)})`,
   );
   return [reached, ...missing].join('; ');
 }
@@ -278,9 +278,9 @@ function totalsLine(suite: SuiteResult): string {
   const { statuses, runs, operations, faults } = totalsOf(suite);
   return [
     outcomesText(statuses),
-    plural(runs, 'run'),
-    plural(operations, 'operation'),
-    plural(faults, 'fault'),
+    counted(runs, 'run'),
+    counted(operations, 'operation'),
+    counted(faults, 'fault'),
     durationText(suite.milliseconds * 1e6),
   ].join(' · ');
 }

@@ -1,4 +1,5 @@
 /** A time axis on which milliseconds stay visible beside seconds: the gap between two moments takes the square root of its length. */
+import { sum } from 'es-toolkit';
 import type { Nanos } from '../../harness/core/model/types.ts';
 
 export interface StretchedAxis {
@@ -16,7 +17,7 @@ const leastGap = 7;
 export function stretchedAxis(times: readonly Nanos[], wanted: number): StretchedAxis {
   const moments = [...new Set(times)].sort((a, b) => a - b);
   const weights = moments.map((at, position) => Math.sqrt(at - (moments[position - 1] ?? at)));
-  const total = weights.reduce((sum, weight) => sum + weight, 0);
+  const total = sum(weights);
   const gaps = moments.length - 1;
   const width = Math.max(wanted, 2 * leastGap * gaps);
   const offsets = [0];

@@ -3,6 +3,7 @@
  * the operation's key, an ID from its response, or a transaction with such a call. Being concurrent is not evidence.
  */
 
+import { escapeRegExp } from 'es-toolkit';
 import type { Interval } from '../../harness/core/measure/phases.ts';
 import { drawnInputOf, isRecordedStep, stepInputOf } from '../../harness/core/model/flow-step.ts';
 import type { Call, History, Json, Operation } from '../../harness/core/model/types.ts';
@@ -136,14 +137,12 @@ export function createAttribution(history: History, records: Records): (operatio
 export const wordPattern = (text: string): string =>
   /^\d+$/.test(text)
     ? `(?<![\\w$.-]|\\d:)${text}(?![\\w-]|[.:]\\d)`
-    : `(?<![A-Za-z0-9])${literalPattern(text)}(?![A-Za-z0-9])`;
-
-export const literalPattern = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+    : `(?<![A-Za-z0-9])${escapeRegExp(text)}(?![A-Za-z0-9])`;
 
 /** @param names what a log line may call the term, as in `order=19` */
 function termOf(by: Link['by'], term: string, isDistinct: boolean, isOwn: boolean, names: readonly string[]): Term {
   const word = new RegExp(wordPattern(term));
-  const name = `(?:(?<![a-z])|_)(?:id|${names.map(literalPattern).join('|')})(?:_?id|s)?\\W{1,5}`;
+  const name = `(?:(?<![a-z])|_)(?:id|${names.map(escapeRegExp).join('|')})(?:_?id|s)?\\W{1,5}`;
   const named = new RegExp(`(?:${name}|^\\[(?:.*, )?"?)${wordPattern(term)}`, 'i');
   const isInRequest = (text: string): boolean => text.includes(term) && word.test(text);
   const isInOutput = (text: string): boolean => isInRequest(text) && (isDistinct || named.test(text));

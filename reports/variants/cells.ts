@@ -1,6 +1,7 @@
+import { counted } from '../../harness/core/measure/format.ts';
 import { type Finding, runName, type SuiteResult, type TestResult } from '../../harness/core/model/finding.ts';
 import type { WorldKind } from '../../harness/core/model/types.ts';
-import { plural, type VariantName } from '../text.ts';
+import type { VariantName } from '../text.ts';
 
 export interface Cell {
   readonly variant: VariantName;
@@ -29,14 +30,14 @@ const notRun: Content = { text: 'not run', mark: 'none' };
 
 function buggyCell({ tried, shown }: TestResult['buggy'] = { tried: 0 }): Content {
   if (tried === 0) return notRun;
-  if (shown?.valid !== 'invalid') return { text: `did not fail in ${plural(tried, 'run')}`, mark: 'passed' };
+  if (shown?.valid !== 'invalid') return { text: `did not fail in ${counted(tried, 'run')}`, mark: 'passed' };
   return { text: `failed on seed ${runName(shown)}${tried === 1 ? '' : `, run ${tried}`}`, mark: 'failed' };
 }
 
 function fixedCell(result: TestResult | undefined): Content {
   if (result === undefined || result.tried === 0) return notRun;
   const { failedSeeds, inconclusive } = result;
-  const runs = plural(result.tried, 'run');
+  const runs = counted(result.tried, 'run');
   if (failedSeeds.length > 0) return { text: `failed in ${failedSeeds.length} of ${runs}`, mark: 'failed' };
   if (inconclusive > 0) return { text: `inconclusive in ${inconclusive} of ${runs}`, mark: 'unknown' };
   return { text: `passed ${runs}`, mark: 'passed' };

@@ -1,8 +1,9 @@
 /** Shortens what an operation returned to the part that an anomaly is about. */
-import { formatCount } from '../../harness/core/measure/format.ts';
+import { sum } from 'es-toolkit';
+import { counted, formatCount } from '../../harness/core/measure/format.ts';
 import type { Json, JsonObject, Operation } from '../../harness/core/model/types.ts';
 import type { Anomaly } from '../../harness/core/model/verdict.ts';
-import { jsonText, plural, resultText } from '../text.ts';
+import { jsonText, resultText } from '../text.ts';
 
 const maxLength = 64;
 const maxMatches = 2;
@@ -28,15 +29,15 @@ function gistOf(output: Json, subjects: readonly Json[]): string | undefined {
   if (!isRecord(output)) return undefined;
   const values = Object.values(output);
   const named = Object.entries(output).filter(([key]) => subjects.includes(key));
-  if (named.length > 0) return `${plural(values.length, 'value')}, with ${jsonText(Object.fromEntries(named))}`;
+  if (named.length > 0) return `${counted(values.length, 'value')}, with ${jsonText(Object.fromEntries(named))}`;
   if (!values.every((value) => typeof value === 'number')) return undefined;
-  return `${plural(values.length, 'value')} that add up to ${formatCount(values.reduce((sum, value) => sum + value, 0))}`;
+  return `${counted(values.length, 'value')} that add up to ${formatCount(sum(values))}`;
 }
 
 function listText(list: readonly Json[], subjects: readonly Json[]): string | undefined {
   const [first] = subjects;
   if (first === undefined) return undefined;
-  const size = plural(list.length, 'value');
+  const size = counted(list.length, 'value');
   const entriesWith = (wanted: readonly Json[]): string[] => {
     const ids = new Set(wanted.map(String));
     return list.filter((entry) => leavesOf(entry).some((leaf) => ids.has(leaf))).map((entry) => jsonText(entry));
@@ -44,7 +45,7 @@ function listText(list: readonly Json[], subjects: readonly Json[]): string | un
   const ofFirst = entriesWith([first]);
   if (ofFirst.length > 1 && new Set(ofFirst).size === 1) return `${size}, with ${ofFirst[0]} (${ofFirst.length} times)`;
   const matches = [...new Set(entriesWith(subjects))];
-  const others = subjects.length > 1 ? ` and ${plural(subjects.length - 1, 'other')}` : '';
+  const others = subjects.length > 1 ? ` and ${counted(subjects.length - 1, 'other')}` : '';
   if (matches.length === 0) return `${size}, without ${jsonText(first)}${others}`;
   if (subjects.length > maxMatches)
     return `${size}, with ${formatCount(matches.length)} of these ${formatCount(subjects.length)}`;

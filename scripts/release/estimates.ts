@@ -69,7 +69,6 @@ const seconds: Readonly<Record<string, number>> = {
   'bench/generated': 780,
   'bench/kernel': 600,
   'bench/linux': 240,
-  'bench/models': 20,
   'bench/planted': 180,
   'bench/published': 120,
   'bench/rewind': 120,

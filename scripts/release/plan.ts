@@ -1,4 +1,5 @@
 /** Decides which pieces a machine runs. The plan depends only on the list, so shards agree on it without communicating. */
+import { sumBy } from 'es-toolkit';
 import { suggestion } from '../../controller/options/values.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { needsEverything, type Piece, piece, setupScripts } from './pieces.ts';
@@ -9,8 +10,7 @@ export interface Shard {
   readonly count: number;
 }
 
-export const totalEstimate = (pieces: readonly Piece[]): number =>
-  pieces.reduce((sum, { estimate }) => sum + estimate, 0);
+export const totalEstimate = (pieces: readonly Piece[]): number => sumBy(pieces, ({ estimate }) => estimate);
 
 /** A filter is a group, a piece, or else the end of the names of pieces. */
 export function selectPieces(all: readonly Piece[], filters: readonly string[]): readonly Piece[] {

@@ -100,7 +100,6 @@ function systemPieces(firstSeed: number): Piece[] {
 
 /** A short run of each benchmark that no other piece uses. */
 function benchmarkPieces(firstSeed: number): Piece[] {
-  const results = '.pitchpole/bench/report';
   const smoke = (part: string, ...commands: Command[]): Piece => piece(`bench/${part}`, commands, needsEverything);
   return [
     smoke(
@@ -108,26 +107,16 @@ function benchmarkPieces(firstSeed: number): Piece[] {
       bench('checkers', 'generated'),
       bench('elle'),
       bench('rows'),
-      bench('suite'),
       bench('record'),
       bench('check', '--operations', '10000'),
       bench('fuzz', '2000', String(firstSeed)),
     ),
-    smoke(
-      'simulator',
-      bench('simulator'),
-      bench('guided', '--searches', '1', '--tries', '10'),
-      bench('shrink', '--scripts', '1', '--limit', '60'),
-      bench('packages', '1', 'bullmq'),
-      pitchpole('run', 'lock/double-grant', '--seed', '1', '--results', results),
-      bench('report', `${results}/lock-double-grant.html`),
-    ),
+    smoke('simulator', bench('guided', '--searches', '1', '--tries', '10'), bench('packages', '1', 'bullmq')),
     smoke('rewind', bench('rewind', '--repeats', '3')),
     smoke('crash-states', bench('crash-states')),
     smoke('generated', bench('generated')),
     smoke('kernel', bench('kernel')),
     smoke('linux', bench('linux', 'speed')),
-    smoke('models', bench('models', 'rate-limit', '--seconds', '10')),
     smoke('planted', bench('planted', 'vote-longest-log', '--seeds', '1')),
     smoke('servers', bench('servers', 'gunicorn', 'postgres', '--time', '1m')),
     smoke('trials', bench('trials')),
@@ -135,9 +124,7 @@ function benchmarkPieces(firstSeed: number): Piece[] {
     smoke(
       'containers',
       ['--import', 'tsx', 'test/examples/build.ts', 'shop'],
-      bench('calls'),
       bench('start-up', '--runs', '1'),
-      bench('services', '--duration', '5s', '--runs', '10'),
       bench('soak', '--runs', '2', '--seed', String(firstSeed), '--results', `.pitchpole/soak-${firstSeed}.jsonl`),
     ),
   ];

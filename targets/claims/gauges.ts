@@ -1,5 +1,6 @@
 /** Measurements that reduce a history to one number, or to NaN if the history does not contain it. */
 
+import { sumBy } from 'es-toolkit';
 import { percentile } from '../../harness/core/measure/latency.ts';
 import { increasesOf } from '../../harness/core/measure/series.ts';
 import { seconds } from '../../harness/core/model/define.ts';
@@ -71,7 +72,7 @@ export const peak = (metric: string): Gauge => ({
 
 export const total = (metric: string): Gauge => ({
   what: metric,
-  of: (history) => increasesOf(history, metric).reduce((sum, { by }) => sum + by, 0),
+  of: (history) => sumBy(increasesOf(history, metric), ({ by }) => by),
 });
 
 export const noteCount = (name: string, what: string): Gauge => ({

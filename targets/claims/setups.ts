@@ -1,5 +1,6 @@
 /** Simulator configurations for experiments: a variant of a pattern, or a target under a custom load. */
 
+import { sumBy } from 'es-toolkit';
 import { milliseconds, seconds } from '../../harness/core/model/define.ts';
 import type { NodeFactory } from '../../harness/core/model/node.ts';
 import type { FaultRule, Scenario } from '../../harness/core/model/pattern.ts';
@@ -96,7 +97,7 @@ export function withDiskMetric(prefix: string, setup: Setup): Setup {
       const files = disk.list().filter((file) => file.startsWith(prefix));
       metrics.set(
         'disk_bytes',
-        files.reduce((sum, file) => sum + (disk.read(file)?.length ?? 0), 0),
+        sumBy(files, (file) => disk.read(file)?.length ?? 0),
       );
       timers.set('disk-metric', usual.observeEvery, update);
     };

@@ -69,9 +69,9 @@ it('those power cuts tear no write', async () => {
 
 describe('without `repairsTornWrites`', () => {
   const neverSyncs = { on: 'start', does: 'never syncs', repeats: true };
-  const back = [100, 'all', { do: 'return' }] as const;
-  const clean = roundOf([0, 'any', { do: 'fault', kind: 'power', choice: 0 }], back);
-  const busy = roundOf([2000, 'any', { do: 'fault', kind: 'power', choice: 0 }], back);
+  const cutAfter = (ms: number) =>
+    roundOf([ms, 'any', { do: 'fault', kind: 'power', choice: 0 }], [100, 'all', { do: 'return' }]);
+  const [clean, busy] = [cutAfter(0), cutAfter(2000)];
 
   it('a plain power cut still tears a write, and the store may refuse to start', async () => {
     const { history, anomalies, exemptions } = await play(storeWith([neverSyncs], { survives: 'power-loss' }), busy);

@@ -1,4 +1,5 @@
 /** The progress of a simulated suite, and its translation from and to the format of `progress.json`. */
+import { mapValues } from 'es-toolkit';
 import type { Overrides, Searched, Shard, Verified } from '../model/finding.ts';
 import type { VariantName } from '../test/test.ts';
 import { defined } from '../util/defined.ts';
@@ -84,6 +85,3 @@ export function decodeState<Corpus>(state: StoredState<Corpus>): SuiteState<Corp
   }));
   return { ...options, variants: twins, overrides: decodeOverrides(overrides), guided: breed, tests };
 }
-
-const mapValues = <From, To>(record: Readonly<Record<string, From>>, map: (value: From) => To): Record<string, To> =>
-  Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value)]));

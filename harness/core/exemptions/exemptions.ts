@@ -2,6 +2,7 @@
  * Every case in which a crash, an outage or a wrong answer of a service is not reported. An exemption that reaches too far causes
  * a false pass, so each has a row in `docs/reference/exemptions.md`, and a test on each side of its edge in `test/exemptions`.
  */
+import { sumBy } from 'es-toolkit';
 import { formatCount } from '../measure/format.ts';
 import type { History } from '../model/types.ts';
 import type { Checker } from '../model/verdict.ts';
@@ -47,7 +48,7 @@ export const countExemptions = (uses: readonly Exemption[]): ExemptionCounts | u
 export function addExemptions(all: readonly (ExemptionCounts | undefined)[]): ExemptionCounts | undefined {
   const given = all.filter((counts) => counts !== undefined);
   if (given.length === 0) return undefined;
-  const totalOf = (name: Exemption): number => given.reduce((sum, counts) => sum + (counts[name] ?? 0), 0);
+  const totalOf = (name: Exemption): number => sumBy(given, (counts) => counts[name] ?? 0);
   const used = exemptions.filter((name) => totalOf(name) > 0);
   return used.length === 0 ? undefined : Object.fromEntries(used.map((name) => [name, totalOf(name)]));
 }

@@ -1,4 +1,5 @@
 /** Combines the evidence of several faults. All must have taken effect, except those that had nothing to do. */
+import { sum } from 'es-toolkit';
 import type { Evidence, NodeId } from '../model/types.ts';
 
 export function allOf(parts: readonly Evidence[], separator: string): Evidence {
@@ -6,7 +7,7 @@ export function allOf(parts: readonly Evidence[], separator: string): Evidence {
   const acted = parts.filter(({ nothingToDo }) => nothingToDo !== true);
   if (acted.length === 0) return { took: false, how, nothingToDo: true };
   const counts = acted.flatMap(({ affected }) => affected ?? []);
-  const affected = counts.length > 0 && { affected: counts.reduce((sum, count) => sum + count, 0) };
+  const affected = counts.length > 0 && { affected: sum(counts) };
   return {
     took: acted.every(({ took }) => took),
     how,

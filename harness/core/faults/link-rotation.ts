@@ -1,4 +1,5 @@
 /** `between: 'next'`: takes the links that carry traffic in turn, and remembers which faults each has had in this run. */
+import { sumBy } from 'es-toolkit';
 import type { Nanos } from '../model/types.ts';
 import type { Cluster, LinkTraffic } from './cluster.ts';
 import { serviceOf } from './topology.ts';
@@ -25,7 +26,7 @@ export function linksInUse(traffic: readonly LinkTraffic[]): Link[] {
     const parts = directed.filter(({ ends }) => keyOf(ends) === key);
     const [a, b] = [...(parts[0]?.ends ?? [])].sort() as [string, string];
     const calls = (name: string): boolean => parts.some(({ ends, isCaller }) => isCaller === true && ends[0] === name);
-    const packets = parts.reduce((sum, part) => sum + part.packets, 0);
+    const packets = sumBy(parts, (part) => part.packets);
     return { ends: calls(b) && !calls(a) ? [b, a] : [a, b], packets };
   });
 }

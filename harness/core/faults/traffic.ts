@@ -2,6 +2,7 @@
  * Measures how much of the system's own traffic a network fault acted on. A probe shows that a link is broken, but breaking a
  * link that nothing uses tests nothing.
  */
+import { sumBy } from 'es-toolkit';
 import { formatCount } from '../measure/format.ts';
 import { coreFault, type Evidence, type Fault, type History, type NodeId } from '../model/types.ts';
 import type { ActiveFault, Cluster, LinkTraffic } from './cluster.ts';
@@ -13,10 +14,8 @@ export type LinkFilter = (from: NodeId, to: NodeId) => boolean;
 
 /** TCP data in the opposite direction counts too, because its acknowledgements travel on the selected links. */
 export const packetsOn = (links: readonly LinkTraffic[], isSelected: LinkFilter): number =>
-  links.reduce(
-    (sum, { from, to, packets, tcpPackets = 0 }) =>
-      sum + (isSelected(from, to) ? packets : isSelected(to, from) ? tcpPackets : 0),
-    0,
+  sumBy(links, ({ from, to, packets, tcpPackets = 0 }) =>
+    isSelected(from, to) ? packets : isSelected(to, from) ? tcpPackets : 0,
   );
 
 function filterOf(fault: FaultSpec, nodes: readonly NodeId[]): LinkFilter | undefined {

@@ -5,6 +5,7 @@
  * the same random draws give the same steps.
  */
 
+import { sumBy } from 'es-toolkit';
 import type { Invocation, Nanos } from '../model/types.ts';
 import { type Duration, toNanos } from '../util/duration.ts';
 import type { Random } from '../util/random.ts';
@@ -88,7 +89,7 @@ function mixing(parts: readonly (readonly [number, Generator])[], drawn: number 
 }
 
 function drawByWeight(parts: readonly (readonly [number, Generator])[], random: Random): number {
-  let left = random.unit() * parts.reduce((sum, [weight]) => sum + weight, 0);
+  let left = random.unit() * sumBy(parts, ([weight]) => weight);
   for (let index = 0; index < parts.length - 1; index++) {
     left -= parts[index]?.[0] ?? 0;
     if (left < 0) return index;

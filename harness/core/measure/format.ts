@@ -75,8 +75,8 @@ export const visible = (text: string): string =>
     );
 
 /** @example counted(3, 'write') // 3 writes */
-export const counted = (count: number, noun: string): string =>
-  `${formatCount(count)} ${noun}${count === 1 ? '' : 's'}`;
+export const counted = (count: number, noun: string, many = `${noun}s`): string =>
+  `${formatCount(count)} ${count === 1 ? noun : many}`;
 
 /** For names that would mislead: "False positive" reads as a mistake of the test, and not of the circuit breaker. */
 const plainNames: ReadonlyMap<string, string> = new Map([

@@ -1,4 +1,5 @@
 /** Labels one failure, from how many runs had it in each night that could have shown it. */
+import { sumBy } from 'es-toolkit';
 import type { FailureChange } from './model.ts';
 
 /** What one night says about one failure: `failed` of its `runs` had it. */
@@ -118,5 +119,4 @@ function isFixed(nights: readonly Evidence[]): boolean {
   return clean.length >= cleanNights && (1 - rate) ** sumOf(clean, 'runs') <= limit;
 }
 
-const sumOf = (nights: readonly Evidence[], what: 'failed' | 'runs'): number =>
-  nights.reduce((sum, night) => sum + night[what], 0);
+const sumOf = (nights: readonly Evidence[], what: 'failed' | 'runs'): number => sumBy(nights, (night) => night[what]);

@@ -1,4 +1,5 @@
 /** Which functions of a server the trials of a search have reached, and which never. See docs/reference/reached-code.md. */
+import { sumBy } from 'es-toolkit';
 import { defined } from '../util/defined.ts';
 import { groupBy, groupsOf } from '../util/groups.ts';
 
@@ -90,8 +91,7 @@ export function functionsIn(packages: readonly PackageCode[]): CodeFunction[] {
 
 export function countsOf(packages: readonly PackageCode[]): { readonly reached: number; readonly all: number } {
   const files = packages.flatMap((one) => one.files);
-  const count = (kind: 'reached' | 'missed'): number =>
-    files.reduce((sum, file) => sum + Object.keys(file[kind]).length, 0);
+  const count = (kind: 'reached' | 'missed'): number => sumBy(files, (file) => Object.keys(file[kind]).length);
   return { reached: count('reached'), all: count('reached') + count('missed') };
 }
 

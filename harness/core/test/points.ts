@@ -2,6 +2,7 @@
  * Tests that try points one at a time, such as a fault at each call of an action. A point has the same ID in every run of the same
  * application, so the suite can name it in a replay command and give it to one shard.
  */
+import { sumBy } from 'es-toolkit';
 import { counted, formatCount } from '../measure/format.ts';
 import type { Driver } from '../model/driver.ts';
 import type { KnownViolation } from '../model/finding.ts';
@@ -213,6 +214,6 @@ export function pointTotals({ points, isListing }: Sweep): string {
 /** `310 of 844 states tried`, or nothing if the points have no states. */
 export function stateTotals(points: readonly PointResult[]): string[] {
   const counts = points.flatMap(({ states }) => states ?? []);
-  const sumOf = (field: 'tried' | 'all'): number => counts.reduce((sum, count) => sum + count[field], 0);
+  const sumOf = (field: 'tried' | 'all'): number => sumBy(counts, (count) => count[field]);
   return counts.length === 0 ? [] : [`${formatCount(sumOf('tried'))} of ${counted(sumOf('all'), 'state')} tried`];
 }

@@ -1,4 +1,5 @@
 /** Fits the records of a trace into a size limit, by keeping those closest to the moments that matter. */
+import { sumBy } from 'es-toolkit';
 import type { Interval } from '../measure/phases.ts';
 import type { Nanos } from '../model/types.ts';
 import type { LogLine, Omission, TracedRequest } from './trace.ts';
@@ -39,7 +40,7 @@ export function withinBudget<T>(records: readonly T[], budget: Budget<T>): { kep
 }
 
 export const totalSize = <T>(records: readonly T[], sizeOf: (record: T) => number): number =>
-  records.reduce((sum, record) => sum + sizeOf(record), 0);
+  sumBy(records, (record) => sizeOf(record));
 
 /** The time from `at` to the nearest interval. Without intervals, earlier times are nearer. */
 export function distanceTo(intervals: readonly Interval[], at: Nanos): Nanos {

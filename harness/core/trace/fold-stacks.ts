@@ -1,4 +1,5 @@
 /** Folds equal stacks, and puts first those that are most likely to explain a hang. */
+import { sumBy } from 'es-toolkit';
 import { truncate } from '../measure/format.ts';
 import { groupsOf } from '../util/groups.ts';
 import type { ThreadStack } from './inside.ts';
@@ -45,7 +46,7 @@ export function boundedStacks(stacks: NodeStacks): NodeStacks {
       ...(frames.length > limits.frames ? [{ name: `(${frames.length - limits.frames} more)` }] : []),
     ],
   }));
-  const count = stacks.groups.slice(limits.groups).reduce((sum, group) => sum + group.count, 0);
+  const count = sumBy(stacks.groups.slice(limits.groups), (group) => group.count);
   return { ...stacks, groups: count === 0 ? groups : [...groups, { count, title: 'others, left out', frames: [] }] };
 }
 

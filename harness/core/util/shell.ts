@@ -1,4 +1,5 @@
 /** Quoting and splitting of shell words. */
+import { split } from 'shlex';
 import type { Provenance } from '../model/types.ts';
 import { HarnessError } from './errors.ts';
 
@@ -56,36 +57,19 @@ export const suiteWords = ({ suite }: Pick<Provenance, 'suite'>): readonly strin
   suite === undefined ? [] : ['--', suite];
 
 /**
- * Splits text at whitespace. Single or double quotes group words, and a backslash escapes the next character.
+ * Splits text into words as a shell does, but expands nothing.
  *
  * @throws HarnessError if a quote is not closed. `what` names the text in the message.
  */
 export function splitWords(text: string, what: string): string[] {
-  const words: string[] = [];
-  let word: string | undefined;
-  let quote: string | undefined;
-  for (let at = 0; at < text.length; at++) {
-    const character = text[at] as string;
-    if (quote !== undefined) {
-      if (character === quote) quote = undefined;
-      else word = `${word ?? ''}${character}`;
-    } else if (character === '"' || character === "'") {
-      quote = character;
-      word ??= '';
-    } else if (character === '\\' && at + 1 < text.length) {
-      at++;
-      word = `${word ?? ''}${text[at]}`;
-    } else if (/\s/.test(character)) {
-      if (word !== undefined) words.push(word);
-      word = undefined;
-    } else word = `${word ?? ''}${character}`;
-  }
-  if (quote !== undefined) {
+  try {
+    return split(text);
+  } catch (cause) {
     throw new HarnessError({
       code: 'bad-usage',
-      message: `${what} \`${text}\` has an unclosed ${quote}.`,
+      message: `${what} \`${text}\` has an unclosed quote, or ends with a backslash.`,
       hint: 'Close the quote, or escape it with a backslash.',
+      cause,
     });
   }
-  return word === undefined ? words : [...words, word];
 }

@@ -11,7 +11,6 @@ import { maxDepth } from '../../core/util/input-limits.ts';
 import { Names } from '../names.ts';
 import { Shapes } from '../shapes.ts';
 import { createCodeUnits, repeatable, type Text } from '../text.ts';
-import { ambiguousEscape, followsStrayByte } from './decode.ts';
 import {
   character,
   excerpt,
@@ -240,7 +239,6 @@ class Parser {
       if (code === quote) break;
       if (code === backslash) {
         hasEscapes = true;
-        if (followsStrayByte(text, end)) this.fail(ambiguousEscape);
         end++;
       }
       if (text.charCodeAt(end) === newline) this.line++;

@@ -8,7 +8,6 @@ import type { Json } from '../../core/model/types.ts';
 import { maxDepth } from '../../core/util/input-limits.ts';
 import { Shapes } from '../shapes.ts';
 import { createCodeUnits, repeatable, type Text } from '../text.ts';
-import { ambiguousEscape, followsStrayByte } from './decode.ts';
 import { opLayout } from './op-maps.ts';
 import { malformed, maxValues, operationTooLarge } from './pairing.ts';
 
@@ -170,10 +169,7 @@ function survey(text: string, codes: Uint16Array, file: string, firstLine: numbe
         const inner = codes[at];
         if (inner === quote) break;
         if (inner === newline) line++;
-        else if (inner === backslash) {
-          if (followsStrayByte(text, at)) throw malformed(file, line, ambiguousEscape);
-          if (text.charCodeAt(++at) === newline) line++;
-        }
+        else if (inner === backslash && text.charCodeAt(++at) === newline) line++;
       }
     } else if (code === minus || (code >= 48 && code <= 57)) {
       const from = at;

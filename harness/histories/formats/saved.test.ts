@@ -18,9 +18,7 @@ const read = (bytes: Uint8Array): readonly Operation[] => readAnyFormat(bytes, '
 const ways: Readonly<Record<string, (text: string) => Uint8Array>> = {
   'with a byte order mark': (text) => utf8(`\uFEFF${text}`),
   'as UTF-16, as PowerShell writes it': (text) => utf16(`\uFEFF${text}`),
-  'as UTF-16 without a mark': utf16,
   'as UTF-16, the high byte first': (text) => utf16(`\uFEFF${text}`).swap16(),
-  'as UTF-16, the high byte first, without a mark': (text) => utf16(text).swap16(),
   'with the line ends of Windows': (text) => utf8(text.replaceAll('\n', '\r\n')),
   'with the line ends of old Macs': (text) => utf8(text.replaceAll('\n', '\r')),
   'with two kinds of line ends': (text) => utf8(text.replace('\n', '\r')),
@@ -88,37 +86,19 @@ const register = (value: string, seen = value): string =>
   `{:process 0, :type :invoke, :f :write, :value "${value}"}\n{:process 0, :type :ok, :f :write, :value "${value}"}
 {:process 1, :type :invoke, :f :read}\n{:process 1, :type :ok, :f :read, :value "${seen}"}\n`;
 
-describe('bytes that are not UTF-8', () => {
-  it('keep equal values equal and distinct values distinct', () => {
-    for (const [written, seen] of [
-      ['caf\xe9', 'caf\xe9'],
-      ['caf\xe9', 'caf\xe8'],
-      ['\xc3\xa9', '\xe9'],
-    ] as const) {
-      const [write, observed] = read(latin1(register(written, seen)));
-      expect(observed?.completion).toMatchObject({ type: 'ok' });
-      const output = observed?.completion.type === 'ok' ? observed.completion.output : undefined;
-      expect(output === write?.input).toBe(written === seen);
-    }
-  });
-
-  it('are decoded as Windows-1252 if the file has no UTF-8', () => {
-    const windows = '"caf\xe9 \x96 5 \x80 \x9c"';
-    expect(read(latin1(register('x').replaceAll('"x"', windows)))).toEqual(read(utf8(register('café – 5 € œ'))));
-  });
-
-  it('have no effect in ignored text', () => {
-    const text = texts.find(({ name }) => name === 'jepsen-log-today')?.text ?? '';
-    expect(read(latin1(`Exception: caf\xe9 {"\n${text}`))).toEqual(read(utf8(text)));
-    expect(read(latin1(`; caf\xe9\n${register('a')}`))).toEqual(read(utf8(register('a'))));
-  });
+it('a replacement character that the file itself has is a value like any other', () => {
+  expect(read(utf8(register('a', '\uFFFD')))[1]?.completion).toMatchObject({ output: '\uFFFD' });
 });
 
 describe('is rejected with a hint', () => {
   it.each<[string, Uint8Array, string]>([
-    ['a backslash that may be half a character', latin1(register('\x95\\')), 'x:1: expected text in UTF-8'],
-    ['half a character of UTF-16', utf16(register('a')).subarray(0, 101), 'ends in the middle of a character'],
-    ['UTF-32', new Uint8Array([0x7b, 0, 0, 0, 0x3a, 0, 0, 0]), 'not text in UTF-8 or UTF-16'],
+    [
+      'values that differ only in bytes that are not UTF-8',
+      latin1(register('caf\xe9', 'caf\xe8')),
+      'x:1: it is not text',
+    ],
+    ['half a character of UTF-16', utf16(`\uFEFF${register('a')}`).subarray(0, 121), 'x:2: it is not text'],
+    ['UTF-32', new Uint8Array([0x7b, 0, 0, 0, 0x3a, 0, 0, 0]), 'x:1: expected'],
     ['a zip archive', new Uint8Array([0x50, 0x4b, 3, 4, 20]), 'is packed as zip'],
     [
       'a number that is text once',

@@ -2,6 +2,7 @@
  * Waits for restarted workers: nodes that call others, and that neither clients nor other nodes call. Without a port or a health
  * check, a worker looks ready as soon as its process exists. It is at work only when it sends packets again.
  */
+import { sumBy } from 'es-toolkit';
 import type { Cluster, LinkTraffic } from '../../core/faults/cluster.ts';
 import { lastChangeOf } from '../../core/measure/deaths.ts';
 import type { History, Nanos, NodeEvent, NodeId } from '../../core/model/types.ts';
@@ -19,7 +20,7 @@ const pollInterval: Nanos = 300_000_000;
 const silenceLimit: Nanos = 20_000_000_000;
 
 const packetsFrom = (links: readonly LinkTraffic[], node: NodeId): number =>
-  links.reduce((sum, { from, packets }) => sum + (from === node ? packets : 0), 0);
+  sumBy(links, ({ from, packets }) => (from === node ? packets : 0));
 
 export async function workersOf({ cluster, clientNodes }: Options): Promise<NodeId[]> {
   const calls = ((await cluster.links?.()) ?? []).filter(({ isCaller, packets }) => isCaller === true && packets > 0);

@@ -6,6 +6,7 @@
  * Each bit is flipped at two times: just after the write, when the record may be the last one, and later, when other records
  * follow it.
  */
+import { escapeRegExp, sumBy } from 'es-toolkit';
 import type { Nanos } from '../../core/model/types.ts';
 import type { WorldFactory } from '../../run/run.ts';
 import type { SeenDiskOperation } from '../../worlds/sim/options.ts';
@@ -66,7 +67,7 @@ export async function flipPointsOf(
       }),
     );
   });
-  return { bytes: writes.reduce((sum, { length }) => sum + length, 0), chosen };
+  return { bytes: sumBy(writes, ({ length }) => length), chosen };
 }
 
 /** The name that the written file has at `until`, or undefined if it no longer exists. */
@@ -80,8 +81,6 @@ function fileNameAt(seen: readonly SeenDiskOperation[], write: Write, until: Nan
   }
   return file;
 }
-
-const escapeRegExp = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 
 function bytesOf(length: number, most: number): readonly number[] {
   const all = Array.from({ length }, (_, byte) => byte);

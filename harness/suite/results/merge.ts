@@ -3,6 +3,7 @@
  * each test are added up, and its outcome is derived as usual.
  */
 
+import { sumBy } from 'es-toolkit';
 import { mergeFaultCoverage } from '../../core/matrix/fault-coverage.ts';
 import {
   type Coverage,
@@ -103,7 +104,7 @@ function mergeFinding(pattern: string, shards: readonly ShardResult[], missing: 
     ...finding,
     outcome: worstOutcome(tests.map(({ outcome }) => outcome)),
     tests,
-    milliseconds: findings.reduce((sum, { milliseconds }) => sum + milliseconds, 0),
+    milliseconds: sumBy(findings, ({ milliseconds }) => milliseconds),
   };
 }
 
@@ -216,7 +217,7 @@ function mergeCoverage(shards: readonly ShardResult[]): Coverage[] {
       target,
       marks: [...new Set(marks.map(({ name }) => name))].map((name) => {
         const same = marks.filter((mark) => mark.name === name);
-        return { name, wanted: same[0]?.wanted ?? 0, runs: same.reduce((sum, { runs }) => sum + runs, 0) };
+        return { name, wanted: same[0]?.wanted ?? 0, runs: sumBy(same, ({ runs }) => runs) };
       }),
     };
   });

@@ -1,5 +1,6 @@
 /** Adds up the runs of a test: within a batch, across batches and across shards. */
 
+import { sumBy } from 'es-toolkit';
 import { addExemptions } from '../../core/exemptions/exemptions.ts';
 import { caveatsOf, mergeCaveats } from '../../core/faults/caveats.ts';
 import { storedRoundsOf } from '../../core/measure/episodes.ts';
@@ -96,7 +97,7 @@ function violationsIn({ verdicts }: RunResult): ViolationCount[] {
 /** Sorted, so that the order in which runs or shards finish does not matter. */
 function addedUp(counts: readonly ViolationCount[]): Pick<Verified, 'violations'> {
   const violations = groupsOf(counts, violationKey)
-    .map((same) => ({ ...same[0], runs: same.reduce((sum, { runs }) => sum + runs, 0) }))
+    .map((same) => ({ ...same[0], runs: sumBy(same, ({ runs }) => runs) }))
     .sort((a, b) => (violationKey(a) < violationKey(b) ? -1 : 1));
   return violations.length === 0 ? {} : { violations };
 }

@@ -1,6 +1,7 @@
 /** One run for several tests of points. Each gets a result and a stored history of its own, and they share the logs. */
 
 import { join } from 'node:path';
+import { sumBy } from 'es-toolkit';
 import { encodeLineage } from '../../core/codec/header.ts';
 import { linesOf } from '../../core/history/history.ts';
 import { type RunResult, validityOf } from '../../core/model/finding.ts';
@@ -39,7 +40,7 @@ export async function runShared(
   const run = await storedRun(store, first.file, (output) =>
     runOnce({ ...config, scenario: { ...config.scenario, checkers }, driver, ...output }),
   );
-  const ofOthers = others.reduce((sum, { explorer }) => sum + explorer.share().operations, 0);
+  const ofOthers = sumBy(others, ({ explorer }) => explorer.share().operations);
   return sharers.map((sharer, position) => {
     const { explorer, file } = sharer;
     const history = historyOf(sharer, run.history);

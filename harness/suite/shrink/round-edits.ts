@@ -1,5 +1,6 @@
 /** The ways to make a list of rounds smaller or plainer. */
 
+import { sumBy } from 'es-toolkit';
 import type { Round, RoundStep, SmallerMoves } from '../../core/search/round.ts';
 import { defined } from '../../core/util/defined.ts';
 
@@ -18,8 +19,7 @@ export interface Edit {
 /** A field that is undefined is removed. */
 type Change = Partial<RoundStep> | Partial<Pick<Round, 'rate' | 'ending'>> | { readonly hooksEveryMs: undefined };
 
-export const countSteps = (rounds: readonly Round[]): number =>
-  rounds.reduce((sum, { steps }) => sum + steps.length, 0);
+export const countSteps = (rounds: readonly Round[]): number => sumBy(rounds, ({ steps }) => steps.length);
 
 /** If two edits change the same field, the first counts. */
 export function applyEdits(rounds: readonly Round[], edits: readonly Edit[]): Round[] {

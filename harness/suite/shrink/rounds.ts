@@ -3,6 +3,7 @@
  * little. Each edit therefore has a risk: the probability that it removes something that the failure needs. The risk grows with each
  * passing candidate that has the edit. The next candidate makes the edits with the highest expected gain.
  */
+import { sumBy } from 'es-toolkit';
 import type { Round, SmallerMoves } from '../../core/search/round.ts';
 import { seedOf } from '../../run/run-config.ts';
 import { cutEnd } from './cut-end.ts';
@@ -126,8 +127,7 @@ const isSmaller = (a: Failing, b: Failing): boolean =>
 const safetyOf = (edits: readonly Edit[]): number => edits.reduce((product, { risk }) => product * (1 - risk), 1);
 
 /** The expected gain of making these edits together. */
-const expectedGain = (edits: readonly Edit[]): number =>
-  safetyOf(edits) * edits.reduce((sum, { gain }) => sum + gain, 0);
+const expectedGain = (edits: readonly Edit[]): number => safetyOf(edits) * sumBy(edits, ({ gain }) => gain);
 
 function mostPromising(edits: readonly Edit[]): Edit[] {
   const chosen: Edit[] = [];

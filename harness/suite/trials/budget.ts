@@ -2,6 +2,7 @@
  * Stops a simulated trial that takes far more CPU time than its peers. A node that loops makes simulated time crawl, so the
  * run's own limits could take hours.
  */
+import { sum } from 'es-toolkit';
 import { episodesOf } from '../../core/measure/episodes.ts';
 import { formatDuration, percent } from '../../core/measure/format.ts';
 import { isOk } from '../../core/measure/outcomes.ts';
@@ -109,7 +110,7 @@ export function createBudget(peers: Effort, stuck?: StuckEvent, usedMs = startCp
 const lookAtLog = 'Look in its log for a loop, or for a flood of messages.';
 
 function describeBusiest(msByNode: ReadonlyMap<NodeId, number>): string {
-  const total = [...msByNode.values()].reduce((sum, ms) => sum + ms, 0);
+  const total = sum([...msByNode.values()]);
   const [[node, ms] = ['no node', 0]] = [...msByNode].sort(([, a], [, b]) => b - a);
   return `${node} was busy: it took ${percent(ms / Math.max(1, total))}`;
 }

@@ -1,5 +1,6 @@
 /** Adds up searches, and lists what they have against a pass. */
 
+import { sumBy } from 'es-toolkit';
 import { counted, formatCount } from '../../core/measure/format.ts';
 import type { DistinctFailure, KnownViolation, RunResult, SearchedTrials } from '../../core/model/finding.ts';
 import { keyOfFailure } from '../../core/search/failures.ts';
@@ -44,7 +45,7 @@ export function distinctAmong(failures: readonly DistinctFailure[], known: Known
     const others = same.flatMap(({ run, others: own = [] }) => (run === shown.run ? own : [run, ...own]));
     return {
       ...shown,
-      trials: same.reduce((sum, { trials }) => sum + trials, 0),
+      trials: sumBy(same, ({ trials }) => trials),
       ...(others.length > 0 && { others: others.slice(0, maxOtherTrials) }),
     };
   });

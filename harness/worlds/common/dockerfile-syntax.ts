@@ -1,5 +1,7 @@
 /** Splits a Dockerfile into instructions. */
 
+import { Directive, DockerfileParser, ModifiableInstruction } from 'dockerfile-ast';
+
 /** `copy --from=build /out .` has the keyword `COPY`, the flags `--from=build` and the operands `/out .`. */
 export interface Instruction {
   readonly keyword: string;
@@ -15,52 +17,20 @@ export interface ParsedDockerfile {
   readonly instructions: readonly Instruction[];
 }
 
-const directiveLine = /^\s*#\s*(syntax|escape|check)\s*=\s*(\S+)/i;
-const blankOrComment = /^\s*(#|$)/;
-const instructionLine = /^\s*(?<keyword>\S+)\s*(?<flags>(?:--\S+(?:\s+|$))*)(?<operands>.*)$/s;
-const takesHereDocuments = /^\s*(ONBUILD\s+)?(RUN|COPY|ADD)\s/i;
-/** `<<EOF` or `<<-"EOF"`. Quoted text is matched only to pass over it. */
-const hereDocumentStart = /'[^']*'|"[^"]*"|(?<!<)<<-?\s*["']?(?<marker>[\w.-]+)["']?/g;
-
 export function parseDockerfile(text: string): ParsedDockerfile {
-  const lines = text.split(/\r?\n/);
-  const directives = directivesOf(lines);
-  const escapeSign = directives.get('escape') === '`' ? '`' : '\\';
-  const instructions: Instruction[] = [];
-  while (lines.length > 0) {
-    const line = takeContinuedLine(lines, escapeSign);
-    const { keyword, flags = '', operands = '' } = instructionLine.exec(line)?.groups ?? {};
-    if (keyword !== undefined) instructions.push({ keyword: keyword.toUpperCase(), flags, operands: operands.trim() });
-    if (takesHereDocuments.test(line)) dropHereDocuments(lines, operands);
-  }
-  return { syntaxImage: directives.get('syntax'), escapeSign, instructions };
-}
-
-/** After any other line, a directive is only a comment. */
-function directivesOf(lines: readonly string[]): ReadonlyMap<string, string> {
-  const directives = new Map<string, string>();
-  for (const line of lines) {
-    const [, name, value = ''] = directiveLine.exec(line) ?? [];
-    if (name === undefined) break;
-    directives.set(name.toLowerCase(), value);
-  }
-  return directives;
-}
-
-/** Neither an empty line nor a comment ends an instruction that is continued. */
-function takeContinuedLine(lines: string[], escapeSign: string): string {
-  let joined = '';
-  for (let line = lines.shift(); line !== undefined; line = lines.shift()) {
-    if (blankOrComment.test(line)) continue;
-    if (!line.trimEnd().endsWith(escapeSign)) return joined + line;
-    joined += line.trimEnd().slice(0, -1);
-  }
-  return joined;
-}
-
-function dropHereDocuments(lines: string[], operands: string): void {
-  for (const { groups } of operands.matchAll(hereDocumentStart))
-    lines.splice(0, lines.findIndex((line) => line.trim() === groups?.marker) + 1);
+  const parsed = DockerfileParser.parse(text);
+  const instructions = parsed.getInstructions().map((instruction) => {
+    const flags = instruction instanceof ModifiableInstruction ? instruction.getFlags() : [];
+    // Continued lines are joined, so any further line belongs to a here-document.
+    const [operands = ''] = instruction.getArgumentsContent()?.split('\n') ?? [];
+    return {
+      keyword: instruction.getKeyword(),
+      flags: flags.join(' '),
+      operands: operands.trim(),
+    };
+  });
+  const syntax = parsed.getDirectives().find((directive) => directive.getDirective() === Directive.syntax);
+  return { syntaxImage: syntax?.getValue(), escapeSign: parsed.getEscapeCharacter(), instructions };
 }
 
 /** Splits `NAME=value` at its first `=`. A bare `NAME` has no value. */

@@ -1,5 +1,6 @@
 /** Turns the services of a Compose project into containers, one for each replica. */
 
+import { sumBy } from 'es-toolkit';
 import { seconds } from '../../core/model/define.ts';
 import type {
   HealthCheck,
@@ -142,10 +143,7 @@ function pullPolicyOf(name: string, service: Service, project: Project): Pick<Sy
   if (period === undefined || isBuilt) return {};
   const parts = [...period.matchAll(/(\d+)([wdhms])/g)];
   return {
-    pullAfter: parts.reduce(
-      (sum, [, count, unit]) => sum + seconds(Number(count) * secondsPer[unit as keyof typeof secondsPer]),
-      0,
-    ),
+    pullAfter: sumBy(parts, ([, count, unit]) => seconds(Number(count) * secondsPer[unit as keyof typeof secondsPer])),
   };
 }
 

@@ -2,6 +2,7 @@
  * The part of a resolved Compose project that pitchpole supports. Any key that is not listed here is refused, unless it is unset,
  * so that a test never runs on a different system than the file describes.
  */
+import { sumBy } from 'es-toolkit';
 import { z } from 'zod';
 import { type RuntimeOptions, refusedValues } from '../../core/model/stack/runtime-options.ts';
 
@@ -33,9 +34,8 @@ const nanosPer = { ns: 1, us: 1e3, µs: 1e3, ms: 1e6, s: 1e9, m: 60e9, h: 3600e9
 const duration = z
   .string()
   .transform((value) =>
-    [...value.matchAll(/([\d.]+)(ns|us|µs|ms|s|m|h)/g)].reduce(
-      (sum, [, count, unit]) => sum + Math.round(Number(count) * nanosPer[unit as keyof typeof nanosPer]),
-      0,
+    sumBy([...value.matchAll(/([\d.]+)(ns|us|µs|ms|s|m|h)/g)], ([, count, unit]) =>
+      Math.round(Number(count) * nanosPer[unit as keyof typeof nanosPer]),
     ),
   )
   .optional();

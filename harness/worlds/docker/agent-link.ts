@@ -72,7 +72,7 @@ export async function startAgent({ engine, run, image, disks }: AgentOptions): P
   );
   let stream: Duplex | undefined;
   try {
-    await container.putArchive(tarball(await agentFiles()), { path: '/' });
+    await container.putArchive(await tarball(await agentFiles()), { path: '/' });
     stream = await attachInput(container, { readsOutput: true });
     const link = linkTo(container, stream);
     await container.start();
@@ -219,7 +219,7 @@ export async function startReplacement(
       else container = other;
     }
   }
-  await container.putArchive(tarball(await agentFiles()), { path: '/' });
+  await container.putArchive(await tarball(await agentFiles()), { path: '/' });
   await container.start();
   // The replacement removes itself, so it may already be gone.
   await ignoreIfGone(container.wait());

@@ -10,7 +10,6 @@ import { drain, requireEngine } from './engine/engine.ts';
 import { limitsOf, resourcesOf } from './engine/resources.ts';
 import { capabilitiesOf } from './faults/capabilities.ts';
 import type { ClusterParts } from './faults/injector.ts';
-import { ownerFlags } from './images/archive.ts';
 import { requireExternalImage } from './images/pull.ts';
 import { publishedPorts } from './nodes/ports.ts';
 import { disksOf } from './nodes/start-up.ts';
@@ -129,13 +128,6 @@ test('an engine without loop devices gives nodes plain volumes', () => {
 test.each([{ errorDetail: { message: 'no space' } }, { error: 'no space' }])('%j fails a build', async (message) => {
   const stream = Readable.from([Buffer.from(`${JSON.stringify(message)}\n{"stream":"cleaning up"}\n`)]);
   await expect(drain(stream)).rejects.toThrow('no space');
-});
-
-test("only GNU tar is given GNU tar's flags", () => {
-  expect(ownerFlags('tar (GNU tar) 1.34')).toContain('--owner=0');
-  expect(ownerFlags('bsdtar 3.5.3 - libarchive 3.5.3')).toEqual(expect.arrayContaining(['--uid', '--gid']));
-  expect(ownerFlags('bsdtar 3.5.3 - libarchive 3.5.3')).not.toContain('--owner=0');
-  expect(ownerFlags('tar (busybox) 1.36.1')).toEqual([]);
 });
 
 test('offline, a missing image is an error and nothing is pulled', async () => {

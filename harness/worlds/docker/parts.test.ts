@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -9,17 +9,17 @@ import { createFiles } from './entry/files.ts';
 import { createTimers } from './entry/timers.ts';
 import { exposition } from './entry.ts';
 import { isMemoryTooLowError } from './faults/limit-faults.ts';
-import { tarball } from './images/tarball.ts';
+import { packAsRoot, tarball } from './images/tarball.ts';
 import { isTaken } from './nodes/network.ts';
 
 describe('an archive', () => {
-  test('is extracted by tar with the same contents and modes', () => {
+  test('is extracted by tar with the same contents and modes', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'pitchpole-tar-'));
     try {
       const long = 'x'.repeat(1025);
       writeFileSync(
         join(folder, 'a.tar'),
-        tarball([
+        await tarball([
           { name: 'sub/one', bytes: long },
           { name: 'two', bytes: '', mode: 0o755 },
         ]),
@@ -32,8 +32,18 @@ describe('an archive', () => {
     }
   });
 
-  test('refuses a name that the format would cut off', () => {
-    expect(() => tarball([{ name: 'n'.repeat(101), bytes: '' }])).toThrow('name too long');
+  test('of a folder keeps its links and modes, and belongs to root', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'pitchpole-tar-'));
+    try {
+      writeFileSync(join(folder, 'program'), '');
+      chmodSync(join(folder, 'program'), 0o4777);
+      symlinkSync('program', join(folder, 'link'));
+      await packAsRoot(join(folder, 'a.tar'), folder, ['program', 'link']);
+      const listing = execFileSync('tar', ['--numeric-owner', '-tvf', join(folder, 'a.tar')], { encoding: 'utf8' });
+      expect(listing).toMatch(/^-rwsrwxrwx 0\/0 .* program\nl.* link -> program\n$/);
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
   });
 });
 

@@ -3,8 +3,10 @@
  *
  * Arguments that name a file in the current folder become absolute paths, because each node runs in its own folder.
  */
-import { accessSync, constants, existsSync, statSync } from 'node:fs';
-import { delimiter, resolve } from 'node:path';
+
+import { existsSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import which from 'which';
 import { HarnessError } from '../../core/util/errors.ts';
 import { splitWords } from '../../core/util/shell.ts';
 
@@ -28,18 +30,7 @@ export function commandOf(text: string, folder: string): readonly [program: stri
  */
 function isLocal(program: string, folder: string): boolean {
   if (program.includes('/')) return true;
-  const isFile = (file: string): boolean => statSync(file, { throwIfNoEntry: false })?.isFile() === true;
-  const isProgram = (file: string): boolean => {
-    try {
-      accessSync(file, constants.X_OK);
-      return isFile(file);
-    } catch {
-      return false;
-    }
-  };
-  if (isProgram(resolve(folder, program))) return true;
-  const isInPath = (process.env.PATH ?? '')
-    .split(delimiter)
-    .some((entry) => isProgram(resolve(folder, entry, program)));
-  return !isInPath && isFile(resolve(folder, program));
+  const local = resolve(folder, program);
+  const isProgram = (name: string): boolean => which.sync(name, { nothrow: true }) !== null;
+  return isProgram(local) || (!isProgram(program) && statSync(local, { throwIfNoEntry: false })?.isFile() === true);
 }

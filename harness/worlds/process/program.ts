@@ -3,7 +3,8 @@
  *
  * Its exit is reported only after all its output has been read, because messages that it printed before dying were sent.
  */
-import { spawn } from 'node:child_process';
+import { execa } from 'execa';
+import { descriptor } from '../../core/util/descriptor.ts';
 import { maxLineLength } from './message.ts';
 
 export interface Program {
@@ -41,17 +42,18 @@ const maxBufferedBytes = 32_000_000;
 
 export function startProgram({ command, folder, environment, log, onLine }: ProgramOptions): Program {
   const [file, ...args] = command;
-  const child = spawn(file, args, {
+  const child = execa(file, args, {
     cwd: folder,
     env: environment,
+    extendEnv: false,
     // With its own session and group, our signals reach its children too, and Ctrl-C in the terminal does not.
     detached: true,
-    stdio: ['pipe', 'pipe', log],
+    stderr: descriptor(log),
+    buffer: false,
+    reject: false,
   });
   const { pid, stdin, stdout } = child;
-  if (stdin === null || stdout === null) throw new Error('a process without standard input or output');
   readLines(stdout.setEncoding('utf8'), onLine);
-  stdin.on('error', () => {});
   const signal = (name: NodeJS.Signals): boolean => {
     if (pid === undefined) return false;
     try {
@@ -60,18 +62,14 @@ export function startProgram({ command, folder, environment, log, onLine }: Prog
       return false;
     }
   };
-  const ended = new Promise<string>((resolve) => {
-    let how = 'ended';
-    child.on('error', (error: NodeJS.ErrnoException) => {
-      if (pid === undefined) resolve(`could not be started (${error.code ?? error.message})`);
-    });
-    child.on('exit', (code, name) => {
-      how = name === null ? `exited with code ${code}` : `ended by ${name}`;
-      // Remaining children would keep its standard output open. The timer covers any that have left the group.
-      signal('SIGKILL');
-      setTimeout(() => stdout.destroy(), drainMs).unref();
-    });
-    child.on('close', () => resolve(how));
+  child.on('exit', () => {
+    // Remaining children would keep its standard output open. The timer covers any that have left the group.
+    signal('SIGKILL');
+    setTimeout(() => stdout.destroy(), drainMs).unref();
+  });
+  const ended = child.then((result) => {
+    if (pid === undefined) return `could not be started (${result.code ?? result.originalMessage})`;
+    return result.signal === undefined ? `exited with code ${result.exitCode}` : `ended by ${result.signal}`;
   });
   return {
     id: pid ?? 0,

@@ -6,8 +6,7 @@
  * A list of IDs would depend on a live parent to maintain it. Without /proc (outside Linux), environments cannot be read,
  * so the watchdog falls back to the registered process groups.
  */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execa } from 'execa';
 
 /** The environment variable that marks the processes of a run. */
 export const markVariable = 'PITCHPOLE_PROCESS_RUN';
@@ -25,14 +24,14 @@ export interface Watchdog {
  * @param folder is removed at the end
  */
 export function startWatchdog(mark: string, folder: string): Watchdog {
-  const child = spawn(process.execPath, ['-e', program, '--', `${markVariable}=${mark}`, folder], {
+  const child = execa(process.execPath, ['-e', program, '--', `${markVariable}=${mark}`, folder], {
     detached: true,
     stdio: ['pipe', 'ignore', 'ignore'],
     cwd: '/',
     env: {},
+    extendEnv: false,
+    reject: false,
   });
-  const gone = once(child, 'exit').catch(() => undefined);
-  child.stdin.on('error', () => {});
   // The watchdog must not keep this process alive.
   child.unref();
   const send = (line: string): void => {
@@ -44,7 +43,7 @@ export function startWatchdog(mark: string, folder: string): Watchdog {
     async finish() {
       child.ref();
       child.stdin.end();
-      await gone;
+      await child;
     },
   };
 }

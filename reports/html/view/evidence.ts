@@ -2,13 +2,13 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
-import { formatCount } from '#harness/core/measure/format';
+import { counted, formatCount } from '#harness/core/measure/format';
 import { percentile } from '#harness/core/measure/latency';
 import { binsOf } from '#harness/core/measure/series';
 import { assembledNote } from '#harness/core/model/types';
 import type { FlawPage } from '../../finding-page.ts';
 import { outcomesOf, type RunPage } from '../../run-page.ts';
-import { durationText, plural, timestampText, validityGlyphs } from '../../text.ts';
+import { durationText, timestampText, validityGlyphs } from '../../text.ts';
 import { BreakdownTables } from './breakdown.ts';
 import { breakdownIn, RecoveryTable } from './card.ts';
 import type { ViewProps } from './state.ts';
@@ -52,7 +52,7 @@ function RateSentence({ run }: { run: RunPage }): VNode {
     .filter(({ completion, returnedAt }) => completion.type === 'ok' && returnedAt !== undefined)
     .map(({ calledAt, returnedAt = calledAt }) => returnedAt - calledAt);
   const at = (share: number): string => durationText(percentile(latencies, share) ?? 0);
-  return html`<p>${`The ${run.name} had ${plural(outcomes.length, 'operation')} in ${durationText(run.history?.endedAt ?? 0)}: ${formatCount(count('ok'))} ok, ${formatCount(count('fail'))} failed, ${formatCount(count('info'))} unknown.${
+  return html`<p>${`The ${run.name} had ${counted(outcomes.length, 'operation')} in ${durationText(run.history?.endedAt ?? 0)}: ${formatCount(count('ok'))} ok, ${formatCount(count('fail'))} failed, ${formatCount(count('info'))} unknown.${
     latencies.length === 0 ? '' : ` Latency of successful operations: median ${at(0.5)}, p99 ${at(0.99)}.`
   }`}</p>` as VNode;
 }
@@ -76,7 +76,7 @@ function Checkers({ run }: { run: RunPage }): VNode {
       <span class=${`validity ${valid}`}><span aria-hidden="true">${validityGlyphs[valid]}</span> ${validityLabels[valid]}</span> <b>${checker}</b>: ${summary}
       ${
         anomalies.length > 1
-          ? html`<details><summary>${plural(anomalies.length, 'anomaly', 'anomalies')}</summary>
+          ? html`<details><summary>${counted(anomalies.length, 'anomaly', 'anomalies')}</summary>
         <ul>${anomalies.map((anomaly) => html`<li><b>${anomaly.name}</b>${anomaly.at === undefined ? '' : ` at ${timestampText(anomaly.at)}`}: ${anomaly.because}</li>`)}</ul></details>`
           : null
       }
@@ -96,7 +96,7 @@ function Raw({ run, page, actions }: ViewProps & { run: RunPage }): VNode {
   return html`<p><b>${run.name}</b>, seed <code>${run.seed}</code>:
     ${run.file === undefined ? ` the history was ${run.omitted ? 'omitted, and the command below regenerates it' : 'not stored'}; ` : html` <a href=${`./${encodeURI(run.file)}`}>stored history</a>, `}
     <button class="needs-js" onClick=${() => actions.download(run, page)} disabled=${run.history === undefined}>download JSONL</button>
-    ${` showing ${formatCount(shown)} of ${plural(run.totals.operations, 'operation')}`}${run.totals.messages > 0 ? `, ${plural(run.totals.messages, 'message')} in the stored file only` : ''}.
+    ${` showing ${formatCount(shown)} of ${counted(run.totals.operations, 'operation')}`}${run.totals.messages > 0 ? `, ${counted(run.totals.messages, 'message')} in the stored file only` : ''}.
     ${run.hash === undefined ? null : html` Hash <code>${run.hash}</code>.`}
     ${Object.entries(run.logs ?? {}).map(([node, file]) => html`${' '}<a href=${`./${encodeURI(file)}`}>log of ${node}</a>`)}
     <br /><code>${run.replay}</code></p>` as VNode;

@@ -5,9 +5,10 @@
 
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
+import { counted } from '#harness/core/measure/format';
 import type { FindingPage } from '../../finding-page.ts';
 import { statusClass, statusGlyph, statusLabel } from '../../status.ts';
-import { plural, visible } from '../../text.ts';
+import { visible } from '../../text.ts';
 import { withCode } from './code.ts';
 import { Particulars } from './particulars.ts';
 import { LastOutput, SufficientFaults } from './proof/clues.ts';
@@ -25,7 +26,7 @@ export function Head({ page }: { page: FindingPage }): VNode {
     <h1><span class="word"><span aria-hidden="true">${statusGlyph(page.status)}</span> ${statusLabel(page.status)}</span>
       <span class="name">${headingOf(page)}</span> <span class="id">${page.id}</span></h1>
     ${!(hasList && opensWithPicture(page)) && html`<p class="sentence">${prefix}${withCode(page.sentence)}</p>`}
-    ${hasList && entryList(plural(violations.length, 'finding'), violations, page.replay)}
+    ${hasList && entryList(counted(violations.length, 'finding'), violations, page.replay)}
     ${openPoints.length > 0 && entryList('Inconclusive points', openPoints, page.replay)}
     ${page.warnings.map(warningOf)}
     ${page.situation && html`<p class="situation">${hasList && html`<b>Finding 1: </b>`}${withCode(page.situation)}</p>`}

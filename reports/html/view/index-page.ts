@@ -2,7 +2,7 @@
 
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import { formatCount } from '#harness/core/measure/format';
+import { counted, formatCount } from '#harness/core/measure/format';
 import type { MutationResult } from '#harness/core/model/experiments/mutants';
 import type { Coverage, FaultCoverage, Finding, SuiteResult, TestResult } from '#harness/core/model/finding';
 import { pointTotals } from '#harness/core/test/points';
@@ -25,7 +25,7 @@ import {
   statusMeaning,
 } from '../../status.ts';
 import { mutantsPageName, scoreText } from '../../terminal/mutants.ts';
-import { durationText, plural, sentence } from '../../text.ts';
+import { durationText, sentence } from '../../text.ts';
 import { type Proposal, unpromisedOf } from '../../unpromised.ts';
 import { withCode } from './code.ts';
 import { ConfigurationSections } from './configuration.ts';
@@ -101,7 +101,7 @@ function factsOf(suite: SuiteResult): (readonly [name: string, value: string])[]
 function coverageSection({ target, marks }: Coverage): VNode {
   const rows = marks.toSorted((a, b) => a.runs / a.wanted - b.runs / b.wanted);
   const seen = ({ runs, wanted }: Coverage['marks'][number]): string =>
-    runs === 0 ? 'never' : `${plural(runs, 'run')}${runs < wanted ? ` (expected: ${formatCount(wanted)})` : ''}`;
+    runs === 0 ? 'never' : `${counted(runs, 'run')}${runs < wanted ? ` (expected: ${formatCount(wanted)})` : ''}`;
   return html`<section><h2>Which code paths of ${target} were reached?</h2><dl class="facts wide">${rows.map(
     (mark) => html`<div><dt>${mark.name}</dt><dd>${seen(mark)}</dd></div>`,
   )}</dl></section>` as VNode;
@@ -165,11 +165,13 @@ function runsText(result: TestResult): string {
   if (sweep !== undefined) return pointTotals(sweep);
   const own =
     failedSeeds.length > 0
-      ? `failed on ${plural(failedSeeds.length, 'seed')}`
-      : `passed ${formatCount(tried - inconclusive)} of ${plural(tried, 'run')}`;
+      ? `failed on ${counted(failedSeeds.length, 'seed')}`
+      : `passed ${formatCount(tried - inconclusive)} of ${counted(tried, 'run')}`;
   if (buggy === undefined) return own;
   const search =
-    buggy.shown?.valid === 'invalid' ? `failed in run ${buggy.tried}` : `did not fail in ${plural(buggy.tried, 'run')}`;
+    buggy.shown?.valid === 'invalid'
+      ? `failed in run ${buggy.tried}`
+      : `did not fail in ${counted(buggy.tried, 'run')}`;
   if (isSabotage(result)) return search;
   return [...(buggy.tried > 0 ? [`buggy variant ${search}`] : []), ...(tried > 0 ? [`fixed variant ${own}`] : [])].join(
     '; ',

@@ -6,6 +6,7 @@
  * violation is bold and has a cross.
  */
 
+import { sumBy } from 'es-toolkit';
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { truncate } from '#harness/core/measure/format';
@@ -172,7 +173,7 @@ function namedMarks(marks: NodeLane['marks'], end: Nanos, space: number): { from
     to: marks[position + 1]?.at ?? end,
     width: markWidth(markLabel(mark)),
   }));
-  return boxes.reduce((sum, { width }) => sum + width, 0) <= space ? boxes.filter(({ from, to }) => from < to) : [];
+  return sumBy(boxes, ({ width }) => width) <= space ? boxes.filter(({ from, to }) => from < to) : [];
 }
 
 interface Label {

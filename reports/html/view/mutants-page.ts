@@ -1,6 +1,8 @@
 /** The mutation report of a target: each mutant with its change, survivors first. */
+
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
+import { counted } from '#harness/core/measure/format';
 import {
   categoryOf,
   isFound,
@@ -11,7 +13,7 @@ import {
 } from '#harness/core/model/experiments/mutants';
 import { seedText } from '#harness/core/util/random';
 import { breakdownRows, categoryLabels, meaningOf, replayOf, scoreText } from '../../terminal/mutants.ts';
-import { durationText, plural } from '../../text.ts';
+import { durationText } from '../../text.ts';
 import { Table } from './table.ts';
 
 const about: Readonly<Partial<Record<MutantStatus, string>>> = {
@@ -45,7 +47,7 @@ export function MutantsPage({ result, index }: { result: MutationResult; index: 
       <p class="crumb">${index === undefined ? `pitchpole ${pitchpole}` : html`<a href=${`./${index}`}>All patterns of this run</a>`}</p>
       <h1><span class="word">${percent === undefined ? 'No score' : `${Math.floor(percent)}%`}</span> <span class="name">Mutation score of ${target}</span></h1>
       <p class="sentence">${scoreText(result)}.</p>
-      <p class="meaning">Small bugs were inserted into ${plural(files.length, 'file')}, one at a time. For each, the patterns ran until one failed.</p>
+      <p class="meaning">Small bugs were inserted into ${counted(files.length, 'file')}, one at a time. For each, the patterns ran until one failed.</p>
     </header>
     <section><h2>Breakdown</h2><${Table} label="Mutants by result" heads=${['result', 'mutants', 'share']}>
       ${breakdownRows(result).map(({ label, count, share }) => html`<tr><td>${label}</td><td class="number">${count}</td><td class="number">${share}</td></tr>`)}

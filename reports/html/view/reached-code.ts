@@ -1,10 +1,10 @@
 /** The functions that a search never reached, by package. It is rendered statically. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import { formatCount } from '#harness/core/measure/format';
+import { counted, formatCount } from '#harness/core/measure/format';
 import { countsOf, type PackageCode, type ProgramCode } from '#harness/core/search/reached-code';
 import { codeSentence, missedIn } from '../../reached-code.ts';
-import { plural, visible } from '../../text.ts';
+import { visible } from '../../text.ts';
 import { shareBar } from './bars.ts';
 
 /** Beyond these, only the program's own packages are listed at once. */
@@ -21,7 +21,7 @@ function programPart(code: ProgramCode): unknown {
   const others = incomplete.slice(open.length);
   return html`<p class="quiet">${visible(codeSentence(code))}</p>
     ${open.map(packagePart)}
-    ${others.length > 0 && html`<details><summary>${plural(others.length, 'more package')} of dependencies</summary>${others.map(packagePart)}</details>`}`;
+    ${others.length > 0 && html`<details><summary>${counted(others.length, 'more package')} of dependencies</summary>${others.map(packagePart)}</details>`}`;
 }
 
 function packagePart(one: PackageCode): unknown {

@@ -2,13 +2,13 @@
 
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import { formatCount } from '#harness/core/measure/format';
+import { counted, formatCount } from '#harness/core/measure/format';
 import { type History, type JsonObject, type Nanos, type Operation, stallNote } from '#harness/core/model/types';
 import type { FlawPage } from '../../finding-page.ts';
 import { type Focus, focusOf, occurrences } from '../../gist.ts';
 import { operationsByIndex, type RunPage } from '../../run-page.ts';
 import { isAcknowledgement } from '../../summary.ts';
-import { jsonText, plural, visible } from '../../text.ts';
+import { jsonText, visible } from '../../text.ts';
 import { nodeLanes } from '../../timeline/node-lanes.ts';
 import { withCode } from './code.ts';
 import { Futures } from './futures.ts';
@@ -110,7 +110,7 @@ export function SummarySection({
 function ShrunkNote({ flaw }: { flaw: FlawPage }): VNode | null {
   const { shrunk, shrinkage } = flaw;
   if (shrunk === undefined || shrinkage === undefined) return null;
-  const size = `${shrinkage.size}, ${shrinkage.nodes} of ${plural(shrinkage.of.nodes, 'node')}`;
+  const size = `${shrinkage.size}, ${shrinkage.nodes} of ${counted(shrinkage.of.nodes, 'node')}`;
   return html`<div><p class="quiet">The smallest run that still fails: ${size}. Replay it: <code>${shrunk.replay}</code></p>
     ${firstRun(flaw) !== 'shrunk' && html`<p>${withCode(shrunk.anomaly?.because ?? '')}</p>`}</div>` as VNode;
 }
@@ -157,8 +157,8 @@ export function SummaryPicture({ state, flaw, position, run, anchor }: PicturePr
     return html`<p>This run has no violation, fault or node event to show.</p>` as VNode;
   }
   const wrong = wrongOperations(run);
-  const shown = `${formatCount(operations.length)} of ${plural(run.totals.operations, 'operation')}${faultsText(faults.length, summary.totals.faults)}`;
-  const left = summary.leftOut > 0 ? ` Not shown: ${plural(summary.leftOut, 'more operation')} of the proof.` : '';
+  const shown = `${formatCount(operations.length)} of ${counted(run.totals.operations, 'operation')}${faultsText(faults.length, summary.totals.faults)}`;
+  const left = summary.leftOut > 0 ? ` Not shown: ${counted(summary.leftOut, 'more operation')} of the proof.` : '';
   // On the order axis, showing the full duration of each fault takes little room.
   const [from, to] =
     state.axis === 'order'
@@ -178,7 +178,7 @@ export function SummaryPicture({ state, flaw, position, run, anchor }: PicturePr
     ${
       operations.length === 0 || anchor !== undefined
         ? null
-        : html`<details class="list"><summary>Show as table (${plural(operations.length, 'operation')})</summary>
+        : html`<details class="list"><summary>Show as table (${counted(operations.length, 'operation')})</summary>
       <${OperationTable} flaw=${flaw} run=${run} operations=${operations} wrong=${wrong} selected=${state.selected} />
     </details>`
     }
@@ -186,7 +186,7 @@ export function SummaryPicture({ state, flaw, position, run, anchor }: PicturePr
 }
 
 const faultsText = (shown: number, all: number): string =>
-  all === 0 ? '' : `, ${formatCount(shown)} of ${plural(all, 'fault')}`;
+  all === 0 ? '' : `, ${formatCount(shown)} of ${counted(all, 'fault')}`;
 
 const square = 'M2,1 h22 v12 h-22 z';
 

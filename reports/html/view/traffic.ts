@@ -1,8 +1,9 @@
 /** Plots the requests of the clients above those to each stub, on one scale. */
+import { sumBy } from 'es-toolkit';
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import { formatCount } from '#harness/core/measure/format';
-import { durationText, faultText, plural, timestampText } from '../../text.ts';
+import { counted, formatCount } from '#harness/core/measure/format';
+import { durationText, faultText, timestampText } from '../../text.ts';
 import { type Axis, timeAxis } from '../../timeline/axes.ts';
 import type { Traffic } from '../../traffic.ts';
 import { bars, barsKey } from './bars.ts';
@@ -35,8 +36,8 @@ export function TrafficPlot({
   const names = [...new Set(faults.map(faultText))];
   const titles = rows.map(
     ({ name, bins }) =>
-      `${plural(
-        bins.reduce((sum, { sent }) => sum + sent, 0),
+      `${counted(
+        sumBy(bins, ({ sent }) => sent),
         'request',
       )} ${name}`,
   );

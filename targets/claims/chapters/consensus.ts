@@ -1,5 +1,6 @@
 /** M5: Consensus. */
 
+import { sumBy } from 'es-toolkit';
 import { increasesOf } from '#harness/core/measure/series';
 import { seconds } from '#harness/core/model/define';
 import type { Scenario } from '#harness/core/model/pattern';
@@ -20,8 +21,7 @@ const shortTimeouts = raft({ rate: 10, duration: seconds(12), settings: { electi
 const jittery = changed(shortTimeouts, { faults: [jitter] });
 const lateElections: Gauge = {
   what: 'elections from 7 s to 12 s',
-  of: (history) =>
-    increasesOf(history, elections.what).reduce((sum, { from, by }) => sum + (from >= seconds(7) ? by : 0), 0),
+  of: (history) => sumBy(increasesOf(history, elections.what), ({ from, by }) => (from >= seconds(7) ? by : 0)),
 };
 const anySuccess: Rule = { expected: 'at least one', holds: (count) => count > 0 || undefined };
 const snapshotsDisabled = (evidence: Evidence): Evidence =>

@@ -1,5 +1,6 @@
 /** M1: Partitioning. */
 
+import { sum, sumBy } from 'es-toolkit';
 import { metricsOf } from '#harness/core/measure/series';
 import { compared, grows, ratio, shrinks, swept, varying } from '../comparisons.ts';
 import {
@@ -50,9 +51,9 @@ const imbalance: Gauge = {
   what: "the busiest shard's requests as a multiple of the average",
   of(history) {
     const sums = [...(metricsOf(history).get('partition_request_rate_per_second')?.values() ?? [])]
-      .map((points) => points.reduce((sum, [, value]) => sum + value, 0))
+      .map((points) => sumBy(points, ([, value]) => value))
       .filter((sum) => sum > 0);
-    return (maxOf(sums) * sums.length) / sums.reduce((all, sum) => all + sum, 0);
+    return (maxOf(sums) * sums.length) / sum(sums);
   },
 };
 

@@ -1,5 +1,6 @@
 /** Fan-out, retry, circuit breaker, bulkhead, rate limiting, batching, sampling and shadow traffic. */
 
+import { sumBy } from 'es-toolkit';
 import { seconds } from '#harness/core/model/define';
 import { numberField } from '../../mechanisms/parts/fields.ts';
 import { atMost, compared, grows, ratio, shrinks, swept, varying } from '../comparisons.ts';
@@ -47,9 +48,7 @@ export const samplingSaves = illustrated(
     {
       what: 'events kept',
       of: ({ observations, header }) =>
-        observations
-          .slice(-header.nodes.length)
-          .reduce((sum, { state }) => sum + numberField(state, 'sampled', Number.NaN), 0),
+        sumBy(observations.slice(-header.nodes.length), ({ state }) => numberField(state, 'sampled', Number.NaN)),
     },
     ['without sampling', loaded('sampling', { workload: 'events', rate: 400, settings: { method: 'hash', oneOf: 1 } })],
     ['at one in ten', { settings: { oneOf: 10 } }],

@@ -1,9 +1,9 @@
 /** Installs npm packages into pitchpole's cache, in one folder for each combination of versions. */
-import { execFile } from 'node:child_process';
+
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { promisify } from 'node:util';
+import { execa } from 'execa';
 import type { DownloadOptions } from '#harness/core/model/target';
 import { HarnessError } from '#harness/core/util/errors';
 
@@ -48,8 +48,8 @@ export async function install(versions: Versions, { progress, signal }: Download
     writeFileSync(join(unfinished, 'package.json'), JSON.stringify({ private: true, dependencies: versions }));
     // The adapter names the peers, and optional dependencies are usually native addons.
     const flags = ['--ignore-scripts', '--legacy-peer-deps', '--omit=optional', '--no-audit', '--no-fund'];
-    const options = { cwd: unfinished, timeout: timeoutMs, signal };
-    await promisify(execFile)('npm', ['install', '--prefix', '.', '--fetch-retries=0', ...flags], options);
+    const options = { cwd: unfinished, timeout: timeoutMs, ...(signal && { cancelSignal: signal }) };
+    await execa('npm', ['install', '--prefix', '.', '--fetch-retries=0', ...flags], options);
     renameSync(unfinished, folder);
   } catch (error) {
     if (!existsSync(folder)) throw installError(what, error as NpmError);
@@ -79,12 +79,12 @@ function removeAbandoned(cache: string): void {
   }
 }
 
-type NpmError = Error & { readonly code?: unknown; readonly stderr?: string };
+type NpmError = Error & { readonly code?: unknown; readonly stderr?: string; readonly isCanceled?: boolean };
 
 function installError(what: string, error: NpmError): HarnessError {
   const failure = (code: HarnessError['code'], reason: string, hint: string): HarnessError =>
     new HarnessError({ code, message: `Cannot install ${what}: ${reason}.`, hint, cause: error });
-  if (error.name === 'AbortError') return failure('interrupted', 'interrupted', 'Run the command again.');
+  if (error.isCanceled) return failure('interrupted', 'interrupted', 'Run the command again.');
   if (error.code === 'ENOENT') return failure('missing', '`npm` is not on the PATH', 'Install npm.');
   const [, code = error.message.trim()] = /^npm (?:error|ERR!) code (\S+)/m.exec(error.stderr ?? '') ?? [];
   return code === 'ETARGET' || code === 'E404'

@@ -2,6 +2,7 @@
  * Clients that use one Cassandra node as their coordinator. No error counts as a definite failure, because a failed
  * write may have reached some replicas.
  */
+import { sum } from 'es-toolkit';
 import type { VariantSettings } from '#harness/core/model/types';
 import { casAction, clientsOf } from '../parts/actions.ts';
 import { withSession } from '../parts/session-client.ts';
@@ -63,6 +64,6 @@ export const counterClient = clientOf({
   },
   async read({ values }, { key, variant }) {
     const amounts = await values(`t.${variant.counterColumn === true ? 'counters' : 'members'} where k = '${key}'`);
-    return amounts.reduce((sum, amount) => sum + amount, 0);
+    return sum(amounts);
   },
 });

@@ -1,4 +1,5 @@
 /** Reads, adapts and compares the settings of a user's configuration, in any file format. */
+import { sumBy } from 'es-toolkit';
 import type { ConfigCopy, ParsedSetting } from '#harness/core/model/configuration';
 import type { SettingEffect } from '#harness/core/model/configuration-report';
 import type { System, SystemContainer } from '#harness/core/model/target';
@@ -53,7 +54,7 @@ const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h:
 export function normalGoValue(value: string): string {
   if (!/^([\d.]+(ms|s|m|h))+$/.test(value)) return value.toLowerCase();
   const parts = [...value.matchAll(/([\d.]+)([a-z]+)/g)];
-  return String(parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (unitMs[unit] ?? 0), 0));
+  return String(sumBy(parts, ([, count, unit = '']) => Number(count) * (unitMs[unit] ?? 0)));
 }
 
 /** @param normal maps the different spellings of a value to one */

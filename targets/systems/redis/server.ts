@@ -6,6 +6,7 @@
  * syncing to the operating system.
  */
 
+import { sumBy } from 'es-toolkit';
 import type { System } from '#harness/core/model/target';
 import type { Json, NodeId, VariantSettings } from '#harness/core/model/types';
 import { HarnessError } from '#harness/core/util/errors';
@@ -83,7 +84,7 @@ export const system: System = {
       nodes.map(([node, address]) => withConnection(address, (session) => replicationStateOf(node, session))),
     );
     const primaries = states.filter(({ role }) => role === 'master').map(({ node }) => node);
-    const replicas = states.reduce((sum, { online }) => sum + online, 0);
+    const replicas = sumBy(states, ({ online }) => online);
     const summary = `${primaries.join(', ')} ${primaries.length === 1 ? 'has' : 'have'} ${replicas} replicas in sync`;
     const expectedPrimaries = kind === 'cluster' ? nodes.length / 2 : 1;
     if (primaries.length !== expectedPrimaries || replicas < nodes.length - expectedPrimaries) return undefined;

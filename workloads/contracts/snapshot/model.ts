@@ -9,6 +9,7 @@
  *     kill
  *     read                    a: 10, b: 13
  */
+import { sumBy } from 'es-toolkit';
 import { precedes } from '#harness/core/history/precedes';
 import { formatCount, formatDuration } from '#harness/core/measure/format';
 import type { History, Nanos, Operation } from '#harness/core/model/types';
@@ -116,9 +117,7 @@ const anomaly = (
 ];
 
 function wrongTotal(first: Operation, read: Operation): Anomaly[] {
-  const [before, after] = [first, read].map((one) =>
-    accounts.reduce((sum, account) => sum + balanceOf(one, account), 0),
-  );
+  const [before, after] = [first, read].map((one) => sumBy(accounts, (account) => balanceOf(one, account)));
   if (before === after) return [];
   const seen = Number.isNaN(after) ? 'a balance was not a number' : `the balances added up to ${after}`;
   return anomaly('wrong-total', `Wrong total: ${seen}, but the total had been ${before}.`, first, read);

@@ -1,5 +1,6 @@
 /** A node's syncs do not end until it returns. */
 
+import { sumBy } from 'es-toolkit';
 import type { Fault } from '#harness/core/model/types';
 import type { MoveContext } from '../play/state.ts';
 import { nameOf } from '../play/words.ts';
@@ -33,8 +34,8 @@ async function play({ round, search, nodes, tell }: MoveContext): Promise<void> 
 }
 
 function countHeldSyncs(faults: readonly Fault[]): number {
-  return faults
-    .filter(({ nemesis }) => nemesis === 'disk-slow')
-    .flatMap(({ healed }) => healed)
-    .reduce((sum, { affected = 0 }) => sum + affected, 0);
+  return sumBy(
+    faults.filter(({ nemesis }) => nemesis === 'disk-slow').flatMap(({ healed }) => healed),
+    ({ affected = 0 }) => affected,
+  );
 }

@@ -1,5 +1,6 @@
 /** Until all return, a share of the answers to clients is lost, and their connections break. */
 
+import { sumBy } from 'es-toolkit';
 import { z } from 'zod';
 import { percent } from '#harness/core/measure/format';
 import type { Fault } from '#harness/core/model/types';
@@ -32,7 +33,8 @@ async function play({ round, search, tell }: MoveContext, { share }: Move): Prom
 }
 
 function countLostAnswers(faults: readonly Fault[]): number {
-  return faults
-    .filter(({ options }) => options.answers !== undefined)
-    .reduce((sum, { healed }) => sum + (healed[0]?.affected ?? 0), 0);
+  return sumBy(
+    faults.filter(({ options }) => options.answers !== undefined),
+    ({ healed }) => healed[0]?.affected ?? 0,
+  );
 }

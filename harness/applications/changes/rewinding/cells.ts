@@ -1,4 +1,5 @@
 /** The text of a row as a JSON list of its cells, and renames in it. */
+import { escapeRegExp } from 'es-toolkit';
 import type { Row } from './journal.ts';
 
 export type Cell = string | null;
@@ -15,7 +16,7 @@ export function replacing(
     for (const encoding of from === '' ? [] : encodings)
       encoded.set(Buffer.from(from).toString(encoding), Buffer.from(to).toString(encoding));
   const texts = [...encoded.keys()].sort((a, b) => b.length - a.length);
-  const pattern = new RegExp(texts.map((text) => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')).join('|'), 'g');
+  const pattern = new RegExp(texts.map(escapeRegExp).join('|'), 'g');
   return (text) => text.replace(pattern, (found) => encoded.get(found) ?? found);
 }
 

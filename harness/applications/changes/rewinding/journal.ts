@@ -2,6 +2,7 @@
  * The rows of a store, now and at each mark. The present state is kept once. Marks form a tree, in which each has only its
  * difference from the one before, so memory follows the changes.
  */
+import { sumBy } from 'es-toolkit';
 import { groupBy, without } from '#harness/core/util/groups';
 
 export interface Row {
@@ -129,7 +130,7 @@ export function rewritten(position: Position, rewrite: (row: Row) => string): Po
 export function byContent(delta: Delta): Delta {
   const net: Delta = new Map();
   for (const equal of groupBy(delta, ([row]) => contentOf(row)).values()) {
-    const sum = equal.reduce((total, [, count]) => total + count, 0);
+    const sum = sumBy(equal, ([, count]) => count);
     const [row] = equal.find(([, count]) => count * sum > 0) ?? [];
     if (row !== undefined) net.set(row, sum);
   }

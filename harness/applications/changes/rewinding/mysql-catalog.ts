@@ -1,4 +1,5 @@
 /** What rewinding must know about the tables, counters and triggers of MySQL or MariaDB. */
+import { sumBy } from 'es-toolkit';
 import { groupBy } from '#harness/core/util/groups';
 import type { Store } from '#harness/service/stores/find';
 import type { Counter } from './counters.ts';
@@ -94,7 +95,7 @@ export async function countDefinitions(run: Run): Promise<number> {
   const rows = await run(
     "SHOW GLOBAL STATUS WHERE variable_name RLIKE '^Com_(create|alter|drop|rename)_(table|db|index|trigger|sequence|view|procedure|function|event)$'",
   );
-  return rows.reduce((sum, [, count]) => sum + Number(count), 0);
+  return sumBy(rows, ([, count]) => Number(count));
 }
 
 /** See `RowStore.definitions`. */

@@ -1,5 +1,6 @@
 /** The rules that say how a try differs from the runs of one baseline. They are pure functions. */
 
+import { sumBy } from 'es-toolkit';
 import { groupsOf, without } from '#harness/core/util/groups';
 import { memoized } from '#harness/core/util/memoized';
 import type { Checkpoint, Execution, Fact, Profile } from '../model.ts';
@@ -111,7 +112,7 @@ function isSkippedNumber(difference: Difference, tried: Execution, runs: readonl
   if (isUpdate || got.replace(/\d+/g, '0') !== usual.replace(/\d+/g, '0')) return false;
 
   const stored = factsIn([tried]).filter((fact) => fact.source === 'store' && fact.checkpoint === checkpoint);
-  const newRows = stored.filter(isRowCount).reduce((sum, { value }) => sum + Math.max(0, Number(value)), 0);
+  const newRows = sumBy(stored.filter(isRowCount), ({ value }) => Math.max(0, Number(value)));
   /** A counter has the last ID or the next one. An amount of money rises by more than there are rows. */
   function hasPassed(counter: Fact, number: number): boolean {
     const [rise = 0, usualRise = 0] = both(counter, 'sum').map(Number);

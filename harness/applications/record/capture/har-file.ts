@@ -1,9 +1,11 @@
 /** Opens a HAR file. Tools differ in what they leave out or set to null, so only a request's method and URL are required. */
+
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
+import { type UnzipFileInfo, unzipSync } from 'fflate';
 import { z } from 'zod';
 import { HarnessError } from '#harness/core/util/errors';
-import { filesInZip } from './zip.ts';
 
 const maxBytes = 200e6;
 
@@ -82,10 +84,20 @@ function onDisk(path: string, file: string): Source {
 }
 
 function inZip(zip: Buffer, file: string): Source {
+  const unpack = (isWanted: (name: string) => boolean): Buffer | undefined => {
+    let isFound = false;
+    const filter = ({ name, originalSize }: UnzipFileInfo): boolean => {
+      if (isFound || !isWanted(name)) return false;
+      if (originalSize > maxBytes) throw new RangeError(`${name} is too large`);
+      isFound = true;
+      return true;
+    };
+    const [bytes] = Object.values(unzipSync(zip, { filter }));
+    return bytes && Buffer.from(bytes);
+  };
   try {
-    const files = filesInZip(zip, maxBytes);
-    const bytes = [...files].find(([name]) => name.endsWith('.har'))?.[1]();
-    if (bytes !== undefined) return { bytes, attachment: (name) => files.get(name)?.() };
+    const bytes = unpack((name) => name.endsWith('.har'));
+    if (bytes !== undefined) return { bytes, attachment: (wanted) => unpack((name) => name === wanted) };
   } catch {
     throw invalid(file, 'is a damaged zip archive', 'Record it again.');
   }
@@ -93,8 +105,7 @@ function inZip(zip: Buffer, file: string): Source {
 }
 
 function entriesIn(bytes: Buffer, file: string): readonly Entry[] {
-  // Windows tools write UTF-16, with a byte order mark.
-  const source = new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes).trim();
+  const source = legacyHookDecode(bytes).trim();
   if (source === '') throw invalid(file, 'is empty');
   let json: unknown;
   try {

@@ -1,5 +1,6 @@
 /** Makes single values comparable between runs. What a value means follows from the run's names and clock, never from its field's name. */
 
+import { escapeRegExp } from 'es-toolkit';
 import { memoizedText } from '#harness/core/secrets/records';
 import { looksGenerated } from '../plan/hints.ts';
 
@@ -45,7 +46,7 @@ export const longIdsIn = (value: unknown): readonly string[] => JSON.stringify(v
 export function cleaner({ keys, clock, constants }: Origin): Clean {
   const prefix = keys[0]?.replace(/\d{6}$/, '') ?? '\0';
   const names = new Map(keys.map((key, index) => [key.toLowerCase(), index === 0 ? '<name>' : '<other name>']));
-  const name = new RegExp(`${literal(prefix)}\\d{6}`, 'gi');
+  const name = new RegExp(`${escapeRegExp(prefix)}\\d{6}`, 'gi');
   function timeOf(at: number): string {
     // Rounds up at 14.4 hours, which is more than any time zone, and no usual lifetime.
     const days = Math.floor(Math.abs(at - clock) / day + 0.4);
@@ -81,11 +82,9 @@ export const general: Clean = (text) =>
 /** Replaces names in any case, the longest first. The keys are in lower case. */
 export function renamer(placeholders: ReadonlyMap<string, string>): Clean {
   const names = [...placeholders.keys()].sort((a, b) => b.length - a.length);
-  const pattern = new RegExp(names.map(literal).join('|') || '(?!)', 'gi');
+  const pattern = new RegExp(names.map(escapeRegExp).join('|') || '(?!)', 'gi');
   return (text) => text.replace(pattern, (found) => placeholders.get(found.toLowerCase()) ?? found);
 }
-
-const literal = (text: string): string => text.replace(/\W/g, '\\$&');
 
 const onlyDate = new RegExp(`^${date.source}$`);
 

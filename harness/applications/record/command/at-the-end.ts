@@ -1,16 +1,15 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execa } from 'execa';
 
 /** Runs a shell script when the returned function is called, or when this process ends, even by `kill -9`: both close its input. */
 export function runAtTheEnd(script: string, argument: string): () => Promise<unknown> {
-  const shell = spawn('/bin/sh', ['-c', `read -r _\n${script}`, 'sh', argument], {
+  const shell = execa('/bin/sh', ['-c', `read -r _\n${script}`, 'sh', argument], {
     detached: true,
     stdio: ['pipe', 'ignore', 'ignore'],
+    // Windows has no such shell.
+    reject: false,
   });
-  // Windows has no such shell.
-  const ended = once(shell, 'exit').catch(() => {});
-  return () => {
-    shell.stdin.destroy();
-    return ended;
+  return async () => {
+    shell.stdin.end();
+    await shell;
   };
 }

@@ -1,6 +1,8 @@
 /** Finds Docker Compose and lets it resolve a project. `config` does not need a Docker engine. */
-import { spawnSync } from 'node:child_process';
+
 import { resolve } from 'node:path';
+import { execaSync } from 'execa';
+import { defined } from '#harness/core/util/defined';
 import { HarnessError } from '#harness/core/util/errors';
 import { shellWord } from '#harness/core/util/shell';
 import { parseConfig } from './config-output.ts';
@@ -11,6 +13,7 @@ export type Command = readonly [string, ...string[]];
 
 const TIMEOUT_SECONDS = 60;
 const LIMITS = { timeout: TIMEOUT_SECONDS * 1000, killSignal: 'SIGKILL', maxBuffer: 2 ** 28 } as const;
+const OPTIONS = { ...LIMITS, extendEnv: false, reject: false } as const;
 const NO_REMOTE_FILES = { COMPOSE_EXPERIMENTAL_GIT_REMOTE: 'false', COMPOSE_EXPERIMENTAL_OCI_REMOTE: 'false' };
 
 const probed = new Map<string, boolean>();
@@ -38,9 +41,9 @@ export function findCompose(environment: NodeJS.ProcessEnv): Command | undefined
 function isCompose([program, ...args]: Command, env: NodeJS.ProcessEnv): boolean {
   const key = JSON.stringify([program, env.PATH, env.HOME, env.DOCKER_CONFIG]);
   if (!probed.has(key)) {
-    const { status, stdout } = spawnSync(program, [...args, 'version'], { ...LIMITS, env, encoding: 'utf8' });
+    const { failed, stdout } = execaSync(program, [...args, 'version'], { ...OPTIONS, env });
     // Some distributions build Compose without a version number, so this excludes old versions instead of requiring one.
-    probed.set(key, status === 0 && /^Docker Compose version (?!v?(1|2\.1?\d)\.)/m.test(stdout));
+    probed.set(key, !failed && /^Docker Compose version (?!v?(1|2\.1?\d)\.)/m.test(stdout));
   }
   return probed.get(key) === true;
 }
@@ -73,22 +76,25 @@ function config([program, ...prefix]: Command, request: Request, input = ''): Ma
   const args = [...prefix, ...projectFlags(request), 'config'];
   const isOffline = !['', '0', 'false'].includes(environment.PITCHPOLE_OFFLINE ?? '');
   const env = isOffline ? { ...environment, ...NO_REMOTE_FILES } : environment;
-  const options = { ...LIMITS, cwd: folder, env, input, encoding: 'utf8' } as const;
-  const { status, signal, stdout, stderr, error } = spawnSync(program, [...args, '--format', 'json'], options);
+  const result = execaSync(program, [...args, '--format', 'json'], {
+    ...OPTIONS,
+    cwd: folder,
+    env,
+    ...defined({ input }),
+  });
+  const { exitCode, signal, stdout, stderr = '' } = result;
   const failure = (reason: string, hint = `Check it with \`${[program, ...args].map(shellWord).join(' ')}\`.`) =>
     new HarnessError({
       code: 'bad-usage',
       message: `Docker Compose cannot resolve \`${files[0]}\`: ${reason.replace(/\.$/, '')}.`,
       hint,
     });
-  if (error !== undefined && 'code' in error && error.code === 'ETIMEDOUT') {
-    throw failure(`it did not finish within ${TIMEOUT_SECONDS} s`);
-  }
-  if (status !== 0) {
+  if (result.timedOut) throw failure(`it did not finish within ${TIMEOUT_SECONDS} s`);
+  if (result.failed) {
     if (isOffline && /remote resource is disabled/.test(stderr)) {
       throw failure('it uses a remote Compose file, and pitchpole is offline', 'Use a local copy of that file.');
     }
-    throw failure(errorIn(stderr ?? '') || (error?.message ?? `it ended with ${signal ?? `exit code ${status}`}`));
+    throw failure(errorIn(stderr) || result.originalMessage || `it ended with ${signal ?? `exit code ${exitCode}`}`);
   }
   try {
     return parseConfig(stdout);

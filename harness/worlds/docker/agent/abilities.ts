@@ -1,5 +1,7 @@
 /** Finds out which faults this host supports by trying each on a throwaway network namespace, process or disk. */
+
 import { existsSync, mkdirSync } from 'node:fs';
+import { mapValues } from 'es-toolkit';
 import { execa } from 'execa';
 import type { DiskFault } from '#harness/core/faults/faults';
 import { setClockOffset } from './clock/vdso.ts';
@@ -53,12 +55,10 @@ export async function probeAbilities(): Promise<Abilities> {
 }
 
 const diskAbilities = (disk: Ability, tracer: Ability): Pick<Abilities, DiskFault['kind']> =>
-  Object.fromEntries(
-    Object.entries(diskFaults).map(([kind, { needs, means }]) => [
-      kind,
-      describedAs(needs === 'disk' ? disk : tracer, means),
-    ]),
-  ) as Pick<Abilities, DiskFault['kind']>;
+  mapValues(diskFaults, ({ needs, means }) => describedAs(needs === 'disk' ? disk : tracer, means)) as Pick<
+    Abilities,
+    DiskFault['kind']
+  >;
 
 const queueDaemon = 'an NFQUEUE daemon in the network namespace of each node';
 

@@ -12,12 +12,11 @@ import { join } from 'node:path';
 import type { ImageRecipe, OfficialImage, System } from '#harness/core/model/target';
 import { HarnessError } from '#harness/core/util/errors';
 import { drain, type Engine, imageLabel, reasonOf } from '../engine/engine.ts';
-import { packAsRoot } from './archive.ts';
 import { withBuildFolder } from './build-folder.ts';
 import { addSystemFiles, backportsSource, copyNode, download, mergedFolders, unpack } from './debian-root.ts';
 import { fetchPrograms, programsOf } from './programs.ts';
 import { type ImageOptions, imageExists, pull } from './pull.ts';
-import { tarball } from './tarball.ts';
+import { packAsRoot, tarball } from './tarball.ts';
 
 /** Increment when the build process changes, so that old images are not reused. */
 const generation = 1;
@@ -221,7 +220,7 @@ async function buildFromLines(
   progress?: (text: string) => void,
 ): Promise<void> {
   const { Readable } = await import('node:stream');
-  const context = tarball([{ name: 'Dockerfile', bytes: dockerfile(name, lines) }]);
+  const context = await tarball([{ name: 'Dockerfile', bytes: dockerfile(name, lines) }]);
   await drain(await engine.buildImage(Readable.from([context]), { t: reference, forcerm: true }), progress);
 }
 

@@ -1,9 +1,12 @@
-/**
- * Writes the POSIX ustar format, which the engine's archive and build calls accept. Only a few plain files are ever
- * packed, which does not justify a dependency.
- */
+/** Packs files for the engine's archive and build calls. */
+import { createWriteStream } from 'node:fs';
+import { buffer } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
+import tarFs, { type Headers } from 'tar-fs';
+import tarStream from 'tar-stream';
+
 export interface PackedFile {
-  /** Path inside the archive, at most 100 bytes. */
+  /** Path inside the archive. */
   readonly name: string;
   readonly bytes: Uint8Array | string;
   readonly mode?: number;
@@ -11,36 +14,17 @@ export interface PackedFile {
   readonly gid?: number;
 }
 
-/** Parent folders are created on extraction. */
-export function tarball(files: readonly PackedFile[]): Buffer {
-  const blocks: Buffer[] = [];
-  for (const file of files) {
-    const content = Buffer.from(file.bytes);
-    blocks.push(header(file, content.length), content, Buffer.alloc(padding(content.length)));
-  }
-  blocks.push(Buffer.alloc(1024));
-  return Buffer.concat(blocks);
+/** Parent folders are created on extraction. The files have no time, so equal files give equal archives. */
+export function tarball(files: readonly PackedFile[]): Promise<Buffer> {
+  const pack = tarStream.pack();
+  for (const { name, bytes, mode, uid, gid } of files)
+    pack.entry({ name, mode, uid, gid, mtime: new Date(0) }, Buffer.from(bytes));
+  pack.finalize();
+  return buffer(pack);
 }
 
-const padding = (length: number): number => (512 - (length % 512)) % 512;
-
-function header({ name, mode = 0o644, uid = 0, gid = 0 }: PackedFile, size: number): Buffer {
-  if (Buffer.byteLength(name) > 100) throw new Error(`name too long for a ustar archive: ${name}`);
-  const block = Buffer.alloc(512);
-  const octal = (value: number, offset: number, width: number): void => {
-    block.write(`${value.toString(8).padStart(width - 1, '0')}\0`, offset, 'ascii');
-  };
-  block.write(name, 0);
-  octal(mode, 100, 8);
-  octal(uid, 108, 8);
-  octal(gid, 116, 8);
-  octal(size, 124, 12);
-  octal(0, 136, 12);
-  block.fill(' ', 148, 156);
-  block.write('0', 156);
-  block.write('ustar\u000000', 257, 'latin1');
-  let sum = 0;
-  for (const byte of block) sum += byte;
-  block.write(`${sum.toString(8).padStart(6, '0')}\0 `, 148, 'ascii');
-  return block;
+/** Packs `names` in `folder`, owned by root, with symbolic links and modes preserved. */
+export async function packAsRoot(archive: string, folder: string, names: readonly string[]): Promise<void> {
+  const options = { entries: [...names], umask: 0, map: (header: Headers) => ({ ...header, uid: 0, gid: 0 }) };
+  await pipeline(tarFs.pack(folder, options), createWriteStream(archive));
 }

@@ -78,7 +78,7 @@ export async function createNode(id: NodeId, setting: SystemContainer, options: 
       options.outside?.authority,
       warn,
     );
-    if (files.length > 0) await made.container.putArchive(tarball(files), { path: '/' });
+    if (files.length > 0) await made.container.putArchive(await tarball(files), { path: '/' });
     return made;
   };
   const create = async (image: string, next: SystemContainer): Promise<Docker.Container> => {

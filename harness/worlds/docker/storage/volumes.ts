@@ -4,6 +4,7 @@
  */
 
 import type Docker from 'dockerode';
+import { sumBy } from 'es-toolkit';
 import type { Mount, SystemContainer } from '#harness/core/model/stack/container';
 import type { NodeId } from '#harness/core/model/types';
 import { HarnessError } from '#harness/core/util/errors';
@@ -51,7 +52,7 @@ export async function createVolumes(options: VolumeOptions): Promise<Map<NodeId,
       sources.set(Name, `${(await engine.getVolume(Name).inspect()).Mountpoint}/${copiedFile}`);
     }
   }
-  const megabytes = Math.round(sizes.reduce((sum, { bytes }) => sum + bytes, 0) / 2 ** 20);
+  const megabytes = Math.round(sumBy(sizes, ({ bytes }) => bytes) / 2 ** 20);
   if (megabytes >= 100) progress?.(`copying ${megabytes} MiB of writable mounts for this run`);
   await copyInto(options, copies);
 

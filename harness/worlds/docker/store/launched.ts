@@ -48,5 +48,5 @@ export async function installLauncher(container: Docker.Container, agent: AgentL
     bytes: Buffer.from(text, 'base64'),
     mode: 0o755,
   }));
-  await container.putArchive(tarball(packed), { path: folder });
+  await container.putArchive(await tarball(packed), { path: folder });
 }

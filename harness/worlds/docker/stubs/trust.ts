@@ -55,7 +55,7 @@ export async function createTrusting(
         { name: posix.basename(authorityFile), bytes: authority },
         ...(await Promise.all(own.map(merged))),
       ];
-      await container.putArchive(tarball(files), { path: folder });
+      await container.putArchive(await tarball(files), { path: folder });
     },
   };
 }

@@ -2,8 +2,10 @@
  * One start of a Linux program, with all its processes. Each event lets its kernel run until all threads wait, and answers the
  * kernel's questions in the meantime.
  */
+
 import { constants } from 'node:os';
 import { StringDecoder } from 'node:string_decoder';
+import { sumBy } from 'es-toolkit';
 import { milliseconds, seconds } from '#harness/core/model/define';
 import { assert, HarnessError } from '#harness/core/util/errors';
 import { epochMs } from '../clock.ts';
@@ -245,7 +247,7 @@ export class Container implements RunningProgram {
     const { machine, link, files, breakpoints } = this.system;
     const { sizes, hasOutgrownContainer } = machine.limits;
     const nextLimit = hasOutgrownContainer ? sizes.memory : Math.min(sizes.memory, sizes.containerMemory);
-    const mapped = files.inodes().reduce((sum, { memory }) => sum + (memory?.footprint() ?? 0), 0);
+    const mapped = sumBy(files.inodes(), ({ memory }) => memory?.footprint() ?? 0);
     const ours = breakpoints?.footprint() ?? 0;
     machine.limits.measured(Math.max(0, residentMemory(link, nextLimit + ours) - ours), mapped);
   }

@@ -1,6 +1,7 @@
 /** Reads what the entry point of the official PostgreSQL image would do on the first start. */
-import { execFileSync } from 'node:child_process';
+
 import { gunzipSync } from 'node:zlib';
+import { execaSync } from 'execa';
 import { HarnessError } from '#harness/core/util/errors';
 import { splitWords } from '#harness/core/util/shell';
 import { listMounted, readMounted, unsupported } from './container-settings.ts';
@@ -72,8 +73,8 @@ let installedLocales: readonly string[] | undefined;
 
 function isInstalled(locale: string): boolean {
   const normalize = (name: string): string => name.toLowerCase().replace('-', '');
-  installedLocales ??= execFileSync('locale', ['-a'], { encoding: 'utf8', env: { PATH: '/usr/bin:/bin' } })
-    .split('\n')
+  installedLocales ??= execaSync('locale', ['-a'], { env: { PATH: '/usr/bin:/bin' }, extendEnv: false })
+    .stdout.split('\n')
     .map(normalize);
   return installedLocales.includes(normalize(locale));
 }

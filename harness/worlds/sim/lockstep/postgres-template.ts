@@ -1,9 +1,12 @@
 /** Builds the data folder that every run of one configuration starts from: initdb, the database and the init scripts. */
-import { type ChildProcess, spawn } from 'node:child_process';
+
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
 import { appendFileSync, closeSync, cpSync, existsSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { execa, type Subprocess } from 'execa';
+import { defined } from '#harness/core/util/defined';
+import { descriptor } from '#harness/core/util/descriptor';
 import { HarnessError } from '#harness/core/util/errors';
 import { cachedFolder } from '../native/cache.ts';
 import { createScratchFolder, giveToServer, serverUser } from '../native/scratch.ts';
@@ -120,7 +123,7 @@ function writeServerFile(path: string, content: string): void {
 }
 
 interface Tool {
-  readonly child: ChildProcess;
+  readonly child: Pick<Subprocess, 'kill'>;
   isRunning(): boolean;
   /** Rejects with the tool's error message, which starts with `what`. */
   finished(what: string): Promise<void>;
@@ -143,7 +146,7 @@ function startTool(
     });
   }
   const libraryFd = openSync(library, 'r');
-  const child = spawn(path, args, {
+  const child = execa(path, args, {
     cwd,
     env: {
       ...config.env,
@@ -152,28 +155,29 @@ function startTool(
       LOCKSTEP_TOOL: name,
       LD_PRELOAD: '/proc/self/fd/3',
     },
-    stdio: ['pipe', 'ignore', 'pipe', libraryFd],
-    uid: serverUser,
-    gid: serverUser,
+    extendEnv: false,
+    stdio: ['pipe', 'ignore', 'pipe', descriptor(libraryFd)],
+    ...defined({ uid: serverUser, gid: serverUser }),
+    buffer: false,
+    reject: false,
     timeout: toolTimeoutMs,
     killSignal: 'SIGQUIT',
   });
   closeSync(libraryFd);
   // A tool that fails does not read the rest of its input. Its exit code reports the failure.
-  child.stdin?.on('error', () => {}).end(input);
+  child.stdin.end(input);
   let output = '';
-  child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+  child.stderr.setEncoding('utf8').on('data', (text: string) => {
     output = (output + text).slice(-10_000);
   });
-  const ended = new Promise<unknown>((resolve) => child.on('error', resolve).on('close', resolve));
   return {
     child,
-    isRunning: () => child.exitCode === null && child.signalCode === null,
+    isRunning: () => child.pid !== undefined && child.exitCode === null && child.signalCode === null,
     async finished(what) {
-      const status = await ended;
-      if (status instanceof Error) throw cannotExecute(path, status);
-      if (status === 0) return;
-      const reason = output.match(/\b(error|ERROR|FATAL):.*/g)?.at(-1) ?? `it ended with ${status ?? child.signalCode}`;
+      const { exitCode, signal, cause } = await child;
+      if (child.pid === undefined) throw cannotExecute(path, cause as Error);
+      if (exitCode === 0) return;
+      const reason = output.match(/\b(error|ERROR|FATAL):.*/g)?.at(-1) ?? `it ended with ${exitCode ?? signal}`;
       throw new HarnessError({
         code: 'bad-input',
         message: `${what} failed while PostgreSQL ${binary.version} was being prepared: ${reason.replace(/\s+/g, ' ')}.`,

@@ -1,7 +1,8 @@
 /** Finds what lockstep needs on this machine: Linux with glibc and Landlock, and the servers. */
-import { execFileSync } from 'node:child_process';
+
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
+import { execaSync } from 'execa';
 import { HarnessError } from '#harness/core/util/errors';
 import { onPath } from '../native/on-path.ts';
 
@@ -112,9 +113,6 @@ function identify(path: string): ServerBinary[] {
 
 /** Empty if the program fails. */
 function outputOf(program: string, argument: string): string {
-  try {
-    return execFileSync(program, [argument], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
-  } catch {
-    return '';
-  }
+  const { failed, stdout } = execaSync(program, [argument], { stdin: 'ignore', reject: false });
+  return failed ? '' : stdout;
 }

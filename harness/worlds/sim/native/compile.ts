@@ -1,9 +1,9 @@
 /** Compiles the simulator's C sources on first use, into the cache. */
-import { execFile } from 'node:child_process';
+
 import { chmodSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
+import { execa } from 'execa';
 import { errorMessage, HarnessError } from '#harness/core/util/errors';
 import { cachedFolder } from './cache.ts';
 import { onPath } from './on-path.ts';
@@ -68,8 +68,8 @@ async function compile(build: Build, draft: string): Promise<void> {
   const compiler = findCompiler(build);
   const jobs = Object.entries(build.products).map(async ([name, product]) => {
     const output = join(draft, name);
-    const options = { cwd: build.sourceRoot, env: { ...process.env, TMPDIR: draft } };
-    await promisify(execFile)(compiler, ['-o', output, ...argumentsFor(build, product)], options);
+    const options = { cwd: build.sourceRoot, env: { TMPDIR: draft } };
+    await execa(compiler, ['-o', output, ...argumentsFor(build, product)], options);
     // The servers may run as another user, whatever the umask is.
     chmodSync(output, 0o755);
   });

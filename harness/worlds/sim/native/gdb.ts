@@ -1,12 +1,14 @@
 /** Gives gdb the symbols of a simulated process, and gets native stacks from it. */
-import { spawnSync } from 'node:child_process';
+
 import { writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
+import { execaSync } from 'execa';
 import type { ThreadStack } from '#harness/core/trace/inside';
 import type { StackFrame } from '#harness/core/trace/stacks';
 import { parseElf } from '../linux/elf/elf.ts';
 import { pageSize } from '../linux/x86-64.ts';
 import { NamelessFiles } from './nameless-files.ts';
+import { onPath } from './on-path.ts';
 
 /** The executable part of a program or a library, in the memory of a process. */
 export interface MappedCode {
@@ -37,7 +39,7 @@ const settings = [
 const frameFormat = ['set print frame-arguments presence', 'set print frame-info location-and-address'];
 const environment = (): NodeJS.ProcessEnv => ({ ...process.env, DEBUGINFOD_URLS: '', LC_ALL: 'C' });
 
-export const hasGdb = (): boolean => spawnSync('gdb', ['--version'], { stdio: 'ignore' }).error === undefined;
+export const hasGdb = (): boolean => onPath('gdb').length > 0;
 
 /**
  * The stacks of processes that have the same code.
@@ -55,15 +57,19 @@ export function nativeStacks(
   try {
     const backtraces = openers.flatMap((open) => [open(files), `thread apply all -c bt ${maxFrames}`, 'detach']);
     const commands = [...frameFormat, ...symbolCommands(code, files), ...backtraces];
-    const { stdout, stderr, error } = spawnSync('gdb', ['-nx', '-batch', ...commands.flatMap((one) => ['-ex', one])], {
-      encoding: 'utf8',
+    const {
+      stdout,
+      stderr = '',
+      originalMessage,
+    } = execaSync('gdb', ['-nx', '-batch', ...commands.flatMap((one) => ['-ex', one])], {
+      reject: false,
       env: environment(),
       timeout: timeoutMs,
       killSignal: 'SIGKILL',
       maxBuffer: 2 ** 28,
     });
     const stacks = parseBacktraces(stdout ?? '', code);
-    const reason = error?.message ?? /^ptrace: .*/m.exec(stderr)?.[0] ?? stderr.trim().split('\n').at(-1);
+    const reason = originalMessage || (/^ptrace: .*/m.exec(stderr)?.[0] ?? stderr.trim().split('\n').at(-1));
     if (stacks.size === 0) return without(`gdb found no stack (${reason}).`);
     return threads.map(({ id, ...thread }) => ({ ...thread, frames: stacks.get(id) ?? [] }));
   } finally {

@@ -1,19 +1,7 @@
 /** Finds programs of this machine. */
-import { accessSync, constants, existsSync } from 'node:fs';
-import { delimiter, resolve } from 'node:path';
+import { resolve } from 'node:path';
+import which from 'which';
 
 /** All executables that a shell could mean by `name`. */
-export function onPath(name: string): string[] {
-  const folders = name.includes('/') ? ['.'] : (process.env.PATH ?? '').split(delimiter);
-  return folders.map((folder) => resolve(folder, name)).filter(isExecutable);
-}
-
-function isExecutable(path: string): boolean {
-  if (!existsSync(path)) return false;
-  try {
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
-}
+export const onPath = (name: string): string[] =>
+  (which.sync(name, { all: true, nothrow: true }) ?? []).map((path) => resolve(path));

@@ -1,11 +1,11 @@
 /** Temporary folders that are removed however pitchpole ends, and the user that the servers run as. */
 import assert from 'node:assert';
-import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { accessSync, chownSync, constants, mkdirSync, statfsSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { execa } from 'execa';
 
 const unprivilegedUser = 65534;
 
@@ -26,7 +26,11 @@ export function removeAtEnd(path: string): void {
   // The janitor would take each line for a path of its own.
   assert(!path.includes('\n'), `the temporary folder ${JSON.stringify(path)} has a line break in its path`);
   if (janitor === undefined) {
-    const child = spawn('/bin/sh', ['-c', janitorScript], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
+    const child = execa('/bin/sh', ['-c', janitorScript], {
+      stdio: ['pipe', 'ignore', 'ignore'],
+      detached: true,
+      reject: false,
+    });
     child.unref();
     janitor = (child.stdin as Socket).unref();
   }

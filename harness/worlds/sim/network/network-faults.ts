@@ -1,4 +1,5 @@
 /** Faults of the network between nodes. */
+import { sumBy } from 'es-toolkit';
 import type { ActiveFault, Grudge, LinkTraffic } from '#harness/core/faults/cluster';
 import type { Disturbance, FaultOf, FaultTable } from '#harness/core/faults/faults';
 import type { Evidence, NodeId } from '#harness/core/model/types';
@@ -80,7 +81,7 @@ export function networkFaults<H extends NetworkNode>(
     activate(
       `reset ${nodes.join(' ')}${toPeers(peers)}`,
       () => {
-        const affected = hostsOf(nodes).reduce((sum, { index }) => sum + network.reset(index, positionsOf(peers)), 0);
+        const affected = sumBy(hostsOf(nodes), ({ index }) => network.reset(index, positionsOf(peers)));
         return { took: true, affected, how: `${affected} messages in flight lost` };
       },
       () => ({ took: true, how: 'accepting new connections' }),
@@ -125,7 +126,7 @@ export function networkFaults<H extends NetworkNode>(
           return links.length === 0 ? noLink : { took: held === links.length, how };
         },
         () => {
-          const waiting = links.reduce((sum, { from, to }) => sum + network.release(from.index, to.index), 0);
+          const waiting = sumBy(links, ({ from, to }) => network.release(from.index, to.index));
           const others = links.filter(isHeld).length;
           const rest = others === 0 ? '' : `; ${others} links still held by another fault`;
           return { took: true, how: `${waiting} queued messages released${rest}` };

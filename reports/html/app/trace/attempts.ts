@@ -1,11 +1,11 @@
 /** The HTTP requests and responses of the selected operation, and the list of its repeats. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import { formatCount } from '#harness/core/measure/format';
+import { counted, formatCount } from '#harness/core/measure/format';
 import type { Operation } from '#harness/core/model/types';
 import type { BodyExcerpt, HeaderList, TracedRequest } from '#harness/core/trace/trace';
 import type { PageTrace } from '#reports/run-page';
-import { durationText, plural, resultText, timestampText, visible } from '#reports/text';
+import { durationText, resultText, timestampText, visible } from '#reports/text';
 
 /** An action that polls may send hundreds. */
 const maxRequests = 50;
@@ -32,7 +32,7 @@ export function Attempts(props: {
       )}</ul>`
     }
     ${requests.slice(0, maxRequests).map((request) => html`<${Exchange} request=${request} />`)}
-    ${requests.length > maxRequests && html`<p class="quiet">Showing ${maxRequests} of ${plural(requests.length, 'request')}.</p>`}
+    ${requests.length > maxRequests && html`<p class="quiet">Showing ${maxRequests} of ${counted(requests.length, 'request')}.</p>`}
     ${requests.length === 0 && html`<p class="quiet">${isOmitted ? 'Its HTTP requests were left out because of size limits.' : 'No HTTP request was recorded for this operation.'}</p>`}
   </div>` as VNode;
 }

@@ -1,12 +1,13 @@
 /** The trace at the bottom of the window: the selected operation's requests on the left, and the merged records on the right. */
 
+import { sumBy } from 'es-toolkit';
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
-import { truncate } from '#harness/core/measure/format';
+import { counted, truncate } from '#harness/core/measure/format';
 import type { Interval } from '#harness/core/measure/phases';
 import type { Omission } from '#harness/core/trace/trace';
-import { plural, sentence, timestampText, visible } from '#reports/text';
+import { sentence, timestampText, visible } from '#reports/text';
 import { createAttribution } from '#reports/trace/attribution';
 import { isErrorLine, rowsAround, rowsOf } from '#reports/trace/rows';
 import type { TraceProps } from '../app.ts';
@@ -51,8 +52,8 @@ export function TracePanel({ history, trace, operation, details, select }: Trace
 /** Says what the size limits left out, and whether that may affect the interval. */
 function omissionText(omissions: readonly Omission[], interval: Interval | undefined): string | undefined {
   const counts = (['request', 'call', 'log line'] as const).flatMap((kind) => {
-    const count = omissions.reduce((sum, omission) => sum + (omission.kind === kind ? omission.count : 0), 0);
-    return count === 0 ? [] : [plural(count, kind)];
+    const count = sumBy(omissions, (omission) => (omission.kind === kind ? omission.count : 0));
+    return count === 0 ? [] : [counted(count, kind)];
   });
   if (counts.length === 0) return undefined;
   const span = (list: readonly Omission[]): string => {

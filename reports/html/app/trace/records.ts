@@ -1,12 +1,13 @@
 /** The table of calls, log lines and faults, with its search and filters. */
+import { escapeRegExp } from 'es-toolkit';
 import { html } from 'htm/preact';
 import type { ComponentChildren, VNode } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { formatCount } from '#harness/core/measure/format';
+import { counted, formatCount } from '#harness/core/measure/format';
 import type { Call } from '#harness/core/model/types';
 import type { PageTrace } from '#reports/run-page';
-import { durationText, plural, visible } from '#reports/text';
-import { type Link, literalPattern, wordPattern } from '#reports/trace/attribution';
+import { durationText, visible } from '#reports/text';
+import { type Link, wordPattern } from '#reports/trace/attribution';
 import { isErrorLine, isMark, isUnrelated, type Row } from '#reports/trace/rows';
 
 const perPage = 200;
@@ -117,7 +118,7 @@ export function Records({ all, around, services, children }: Props): VNode {
         )}</tbody>
       </table>
       ${rows.length === 0 && html`<p class="quiet">Nothing matches.</p>`}
-      ${hidden > 0 && html`<p><button class="link" onClick=${() => change({ isWholeRun: true, call: true, log: true })}>Show ${plural(hidden, 'more match', 'more matches')} in the whole run</button></p>`}
+      ${hidden > 0 && html`<p><button class="link" onClick=${() => change({ isWholeRun: true, call: true, log: true })}>Show ${counted(hidden, 'more match', 'more matches')} in the whole run</button></p>`}
     </div>
     ${
       rows.length > perPage &&
@@ -132,7 +133,7 @@ export function Records({ all, around, services, children }: Props): VNode {
 function RecordRow(props: { row: Row; words: readonly string[]; isHit: boolean; unlinked: string | undefined }): VNode {
   const { row, words, isHit, unlinked } = props;
   const { at, kind, nodes, call, link } = row;
-  const patterns = words.length > 0 ? words.map(literalPattern) : link === undefined ? [] : [wordPattern(link.term)];
+  const patterns = words.length > 0 ? words.map(escapeRegExp) : link === undefined ? [] : [wordPattern(link.term)];
   const isDimmed = unlinked !== undefined && isUnrelated(row);
   const source = kind === 'operation' ? `client → ${nodes[0]}` : isMark(row) ? '' : nodes.join(' → ');
   return html`<tr class=${`trace-${kind}-row${isDimmed ? ' unrelated' : ''}${isErrorLine(row) ? ' error' : ''}`}>

@@ -1,9 +1,11 @@
 /** What helps to find the cause of a page's first violation: a crashed node's last output, and the faults that suffice. */
+
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
+import { counted } from '#harness/core/measure/format';
 import { injectedFaults } from '#harness/core/measure/phases';
 import type { FlawPage } from '#reports/finding-page';
-import { faultText, plural, visible } from '#reports/text';
+import { faultText, visible } from '#reports/text';
 
 /** Enough for an error with a short stack trace. */
 const maxLines = 12;
@@ -30,6 +32,6 @@ export function SufficientFaults({ flaw }: { flaw: FlawPage }): VNode | null {
   const text =
     faults.length === 0
       ? 'without any fault'
-      : `with only ${faults.length} of the ${plural(shrinkage.of.faults, 'fault')}: ${faults.join('; ')}`;
+      : `with only ${faults.length} of the ${counted(shrinkage.of.faults, 'fault')}: ${faults.join('; ')}`;
   return html`<p class="situation">The <a href=${`#${name}/shrunk`}>shrunk run</a> fails ${text}.</p>` as VNode;
 }

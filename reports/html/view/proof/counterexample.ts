@@ -2,13 +2,13 @@
 
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import { formatCount } from '#harness/core/measure/format';
+import { counted, formatCount } from '#harness/core/measure/format';
 import type { Operation } from '#harness/core/model/types';
 import type { Anomaly, Counterexample } from '#harness/core/model/verdict';
 import { type Focus, transactionText } from '#reports/gist';
 import { operationsByIndex, type RunPage } from '#reports/run-page';
 import { withLast } from '#reports/summary';
-import { plural, requestText, resultText, timestampText, visible } from '#reports/text';
+import { requestText, resultText, timestampText, visible } from '#reports/text';
 import { focusIn } from '../summary.ts';
 import { Cycle } from './cycle.ts';
 
@@ -90,10 +90,10 @@ export function Steps({
       <div class="state">state after: <code>${visible(step.state)}</code></div></div></li>` as VNode;
   return html`<div>
     <p class="quiet">The longest valid order of the operations${key === undefined ? '' : ` on ${key}`} for a ${model}${' '}
-      (${plural(stations.length, 'step')}), followed by the operations that cannot come next.</p>
+      (${counted(stations.length, 'step')}), followed by the operations that cannot come next.</p>
     ${
       hidden > 0
-        ? html`<details><summary>${plural(hidden, 'earlier step')}</summary>
+        ? html`<details><summary>${counted(hidden, 'earlier step')}</summary>
       <ol class="steps">${hidden > cap ? html`<li class="more">showing the last ${cap} of ${formatCount(hidden)}</li>` : null}
         ${stations.slice(Math.max(0, hidden - cap), hidden).map((step, position) => item(step, Math.max(0, hidden - cap) + position))}</ol></details>`
         : null

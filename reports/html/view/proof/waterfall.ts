@@ -1,9 +1,11 @@
 /** Draws what led to a contract's violation as a browser draws its requests: a row for each, with a bar on a common axis. */
+
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
+import { counted } from '#harness/core/measure/format';
 import type { Interval } from '#harness/core/measure/phases';
 import type { Nanos } from '#harness/core/model/types';
-import { durationText, plural, timestampText } from '#reports/text';
+import { durationText, timestampText } from '#reports/text';
 import type { Row, Waterfall } from '#reports/waterfall/rows';
 import type { ViewState } from '../state.ts';
 
@@ -39,7 +41,7 @@ export function WaterfallPicture({ waterfall: { rows, leftOut }, at, axis, selec
   return html`<div class="waterfall" tabindex="0" role="group" aria-label="What led to the violation"><table>
       <thead><tr>${['Start', 'Operation, ↳ its requests, ▨ fault', 'Result', 'Took', axis === 'time' ? 'To scale' : 'In order, not to scale'].map((head) => html`<th scope="col">${head}</th>`)}</tr></thead>
       <tbody>${rows.map(rowOf)}</tbody></table></div>
-    <p class="key">Red marks where the violation showed.${rows.some(({ kind }) => kind === 'fault') && ' Gray rows (▨) are the faults around that time, related or not.'}${leftOut > 0 && ` Not shown: ${plural(leftOut, 'more row')}.`}</p>` as unknown as VNode;
+    <p class="key">Red marks where the violation showed.${rows.some(({ kind }) => kind === 'fault') && ' Gray rows (▨) are the faults around that time, related or not.'}${leftOut > 0 && ` Not shown: ${counted(leftOut, 'more row')}.`}</p>` as unknown as VNode;
 }
 
 function longestText(bars: readonly Interval[]): string {

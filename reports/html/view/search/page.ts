@@ -2,10 +2,10 @@
 
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
+import { counted } from '#harness/core/measure/format';
 import { operationsByIndex } from '#reports/run-page';
 import type { Case, SearchPage } from '#reports/search/page';
 import { statusClass, statusGlyph, statusLabel } from '#reports/status';
-import { plural } from '#reports/text';
 import { withCode } from '../code.ts';
 import { warningOf } from '../frame.ts';
 import { excerptOf } from '../page.ts';
@@ -35,7 +35,7 @@ export function SearchView({ page }: { page: SearchPage }): VNode {
     ${
       undecided.length > 0 &&
       html`<section><h2>Without a verdict</h2>${undecided.map(fold)}
-        ${unlisted > 0 && html`<p class="quiet">And ${plural(unlisted, 'more run')}.</p>`}</section>`
+        ${unlisted > 0 && html`<p class="quiet">And ${counted(unlisted, 'more run')}.</p>`}</section>`
     }
     ${gaps.length > 0 && html`<section class="gaps"><h2>Not tested</h2><ul>${gaps.map((gap) => html`<li>${withCode(gap)}</li>`)}</ul></section>`}
     ${

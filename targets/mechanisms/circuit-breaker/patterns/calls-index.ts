@@ -3,7 +3,9 @@
  *
  * Outcomes come from the clients rather than from the breaker's counters, so that a breaker that miscounts is detected.
  */
+
 import type { History, Json, Nanos, NodeId, Operation } from '#harness/core/model/types';
+import { memoized } from '#harness/core/util/memoized';
 import { timeoutError } from '../../parts/clients.ts';
 import { field, numberField } from '../../parts/fields.ts';
 import { type Settings, settingsOf } from '../settings.ts';
@@ -24,21 +26,8 @@ export interface Call {
   readonly tookMs: number;
 }
 
-/** Several checkers and signals read the same history, so each extraction is cached. */
-function memoized<T>(read: (history: History) => T): (history: History) => T {
-  const known = new WeakMap<History, { readonly value: T }>();
-  return (history) => {
-    let cached = known.get(history);
-    if (cached === undefined) {
-      cached = { value: read(history) };
-      known.set(history, cached);
-    }
-    return cached.value;
-  };
-}
-
 /** All calls whose outcome is known, by time of return. */
-export const callsOf = memoized((history): readonly Call[] => {
+export const callsOf = memoized((history: History): readonly Call[] => {
   const calls: Call[] = [];
   for (const operation of history.operations) {
     const call = operation.action === 'call' ? callOf(operation) : undefined;
@@ -53,17 +42,19 @@ export function callsBetween(history: History, caller: NodeId, instance: NodeId)
 }
 
 /** Calls whose outcome never reached the client, although the breaker may have seen it. */
-export const lostCalls = memoized((history): readonly Pick<Call, 'caller' | 'instance' | 'calledAt' | 'returnedAt'>[] =>
-  history.operations
-    .filter(
-      ({ action, completion }) => action === 'call' && completion.type === 'info' && completion.error !== timeoutError,
-    )
-    .map(({ node, input, calledAt, returnedAt = history.endedAt }) => {
-      return { caller: node, instance: String(field(input, 'to')), calledAt, returnedAt };
-    }),
+export const lostCalls = memoized(
+  (history: History): readonly Pick<Call, 'caller' | 'instance' | 'calledAt' | 'returnedAt'>[] =>
+    history.operations
+      .filter(
+        ({ action, completion }) =>
+          action === 'call' && completion.type === 'info' && completion.error !== timeoutError,
+      )
+      .map(({ node, input, calledAt, returnedAt = history.endedAt }) => {
+        return { caller: node, instance: String(field(input, 'to')), calledAt, returnedAt };
+      }),
 );
 
-const byLink = memoized((history) => {
+const byLink = memoized((history: History) => {
   const links = new Map<string, Call[]>();
   for (const call of callsOf(history)) {
     const link = `${call.caller} ${call.instance}`;
@@ -114,7 +105,7 @@ export interface Transition {
   readonly to: string;
 }
 
-export const transitionsOf = memoized((history): readonly Transition[] => {
+export const transitionsOf = memoized((history: History): readonly Transition[] => {
   const transitions: Transition[] = [];
   for (const { at, node, kind, name, data = null } of history.events) {
     if (kind !== 'note' || name !== 'breaker') continue;

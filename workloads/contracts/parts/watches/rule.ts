@@ -8,6 +8,7 @@
  *     write c 3  ok
  *     watch      a = 1 at version 7, c = 3 at version 9
  */
+import { sumBy } from 'es-toolkit';
 import { counted } from '#harness/core/measure/format';
 import { abstained, type Checker, invalid, valid } from '#harness/core/model/verdict';
 import { groupsOf } from '#harness/core/util/groups';
@@ -23,7 +24,7 @@ export const watches: Checker = {
   check({ operations }) {
     if (!operations.some(({ action }) => action === 'watch')) return abstained(name, 'there was no watch');
     const evidence = evidenceOf(operations);
-    const events = evidence.watches.reduce((sum, watch) => sum + watch.events.length, 0);
+    const events = sumBy(evidence.watches, (watch) => watch.events.length);
     if (events === 0) return abstained(name, 'no watch received an event');
     const rules = [inventedEvents, misplacedEvents, eventsAgainstTime, missingEvents, unseenChanges];
     const breaches: Breach[] = rules.flatMap((rule) => rule(evidence));

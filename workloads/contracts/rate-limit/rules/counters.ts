@@ -1,5 +1,6 @@
 /** Divides a history into the requests that count towards one limit. */
 
+import { sumBy } from 'es-toolkit';
 import { isRejected } from '#checkers/traffic/admission';
 import { hasErrorKind } from '#harness/core/measure/outcomes';
 import type { Interval } from '#harness/core/measure/phases';
@@ -94,7 +95,7 @@ function requestOf(operation: Operation, timeout: Nanos): Request {
   return isRejected(operation) ? { ...request, outcome: 'rejected' } : request;
 }
 
-export const costOf = (requests: readonly Request[]): number => requests.reduce((sum, { cost }) => sum + cost, 0);
+export const costOf = (requests: readonly Request[]): number => sumBy(requests, ({ cost }) => cost);
 
 /** Returns a function that gives the cost of the requests that had begun, or ended, before a time. */
 export function costBefore(requests: readonly Request[], edge: keyof Interval): (time: Nanos) => number {

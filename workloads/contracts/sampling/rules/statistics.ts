@@ -1,4 +1,5 @@
 /** What chance can do to a correct sample, and how many events it takes to tell a bias from that. */
+import { sumBy } from 'es-toolkit';
 import { atLeastProbability, atMostProbability } from '#checkers/lib/binomial';
 import type { Promises } from '../options.ts';
 
@@ -41,6 +42,6 @@ export function toleranceOf(
   nodes: readonly { readonly weight: number; readonly kept: number }[],
   alpha: number,
 ): number {
-  const spread = nodes.reduce((sum, { weight, kept }) => sum + weight ** 2 / kept, 0);
+  const spread = sumBy(nodes, ({ weight, kept }) => weight ** 2 / kept);
   return Math.sqrt((spread * Math.log(2 / alpha)) / 2);
 }

@@ -1,3 +1,4 @@
+import { sumBy } from 'es-toolkit';
 import { precedes } from '#harness/core/history/precedes';
 import type { Interval } from '#harness/core/measure/phases';
 import type { History, JsonObject, Nanos, Operation } from '#harness/core/model/types';
@@ -133,7 +134,7 @@ function statementOf(account: string, sent: readonly Operation[]): Statement {
 
 const amountOf = ({ input }: Operation): number => (input as Transfer).amount;
 
-const sumOf = (transfers: readonly Operation[]): number => transfers.reduce((sum, one) => sum + amountOf(one), 0);
+const sumOf = (transfers: readonly Operation[]): number => sumBy(transfers, (one) => amountOf(one));
 
 /** Returns a function that adds up the transfers that pass a test, as for `countWhile`. */
 function runningSum(sorted: readonly Operation[]): (test: (transfer: Operation) => boolean) => number {

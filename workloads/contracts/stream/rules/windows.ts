@@ -1,5 +1,6 @@
 /** Works out from the events what each window may sum to, and what the reads showed. Event time is in milliseconds. */
 
+import { sumBy } from 'es-toolkit';
 import { precedes } from '#harness/core/history/precedes';
 import { injectedFaults } from '#harness/core/measure/phases';
 import type { History, Nanos, Operation } from '#harness/core/model/types';
@@ -140,4 +141,4 @@ const clockOf = (time: number): string =>
     .map((part) => String(Math.floor(part)).padStart(2, '0'))
     .join(':');
 
-const total = (events: readonly Event[]): number => events.reduce((sum, { amount }) => sum + amount, 0);
+const total = (events: readonly Event[]): number => sumBy(events, ({ amount }) => amount);

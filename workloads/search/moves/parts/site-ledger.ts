@@ -1,4 +1,5 @@
 /** Remembers the crash sites of a run, and chooses the next. The same call during another activity is another site. */
+import { sum } from 'es-toolkit';
 import type { CrashSite, SiteReport } from '#harness/core/faults/crash-sites';
 import { assert } from '#harness/core/util/errors';
 import type { Random } from '#harness/core/util/random';
@@ -79,7 +80,7 @@ export class SiteLedger {
       const attempts = this.#entriesOf(situation).map(attemptsAt);
       // Without a known site, a turn is a look for one.
       const least = attempts.length === 0 ? turns : Math.min(...attempts);
-      return { situation, key, turns, least, total: attempts.reduce((sum, count) => sum + count, 0) };
+      return { situation, key, turns, least, total: sum(attempts) };
     });
     const [next] = ranked.sort((a, b) => a.least - b.least || a.total - b.total);
     assert(next !== undefined, 'there is no situation');

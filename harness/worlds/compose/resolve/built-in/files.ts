@@ -1,6 +1,7 @@
 /** Reads YAML and env files as Compose does. Integers become bigints, so that none is rounded. */
 
 import { readFileSync } from 'node:fs';
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import { isScalar, parseAllDocuments, visit } from 'yaml';
 import { nestingProblemOf, tooDeep } from '#harness/core/util/input-limits';
 import { hasOnlyCrLineEnds } from '#harness/core/util/lines';
@@ -18,18 +19,17 @@ function readBytes(file: string): Buffer {
   }
 }
 
-const utf16Of = (bytes: Buffer) => ({ fffe: 'utf-16le', feff: 'utf-16be' })[bytes.toString('hex', 0, 2)];
-
 export function readEnvFile(file: string): string {
   const bytes = readBytes(file);
-  if (utf16Of(bytes)) refuse('is UTF-16 (save it as UTF-8)');
+  if (getBOMEncoding(bytes)?.startsWith('utf-16')) refuse('is UTF-16 (save it as UTF-8)');
   const text = new TextDecoder().decode(bytes);
   return hasOnlyCrLineEnds(text) ? refuse('has lines that end with a bare CR (save it with LF line ends)') : text;
 }
 
 export function readYaml(file: string, at: Context): Mapping {
   const bytes = readBytes(file);
-  const text = orRefuse('is not UTF-8 text', () => new TextDecoder(utf16Of(bytes), { fatal: true }).decode(bytes));
+  const decoder = new TextDecoder(getBOMEncoding(bytes) ?? undefined, { fatal: true });
+  const text = orRefuse('is not UTF-8 text', () => decoder.decode(bytes));
   if (/(?![\t\n\r])[\p{Cc}\u2028\u2029]/u.test(text)) refuse('contains control characters');
   const source = text.replace(/\r\n?/g, '\n');
   if (isTooDeep(source)) refuse(tooDeep);

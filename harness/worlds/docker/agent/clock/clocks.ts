@@ -4,7 +4,9 @@
  * The patch can only add an offset, so drift is applied in steps: 4 ms per step for a clock that runs 20% fast. Each
  * step is computed from the start of the drift, so a late step catches up.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
+import { sumBy } from 'es-toolkit';
 import { formatCount, formatDuration } from '#harness/core/measure/format';
 import type { Evidence, NodeId } from '#harness/core/model/types';
 import type { AgentContext } from '../context.ts';
@@ -31,16 +33,14 @@ export function createClocks({ leases, pidOf, held }: AgentContext): Clocks {
   const drifters = new Map<NodeId, Drifter>();
 
   const offsetOf = (node: NodeId): bigint => {
-    const offsets = leases('clock').reduce((sum, lease) => sum + (lease.node === node ? lease.offset : 0), 0);
+    const offsets = sumBy(leases('clock'), (lease) => (lease.node === node ? lease.offset : 0));
     const at = now();
-    const drifted = leases('drift').reduce(
-      (sum, lease) => sum + (lease.node === node ? ((at - lease.since) * lease.ppm) / 1e6 : 0),
-      0,
+    const drifted = sumBy(leases('drift'), (lease) =>
+      lease.node === node ? ((at - lease.since) * lease.ppm) / 1e6 : 0,
     );
     return BigInt(Math.round(offsets + drifted));
   };
-  const ppmOf = (node: NodeId): number =>
-    leases('drift').reduce((sum, lease) => sum + (lease.node === node ? lease.ppm : 0), 0);
+  const ppmOf = (node: NodeId): number => sumBy(leases('drift'), (lease) => (lease.node === node ? lease.ppm : 0));
 
   const isPaused =
     (node: NodeId): IsPaused =>

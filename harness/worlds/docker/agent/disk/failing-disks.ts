@@ -1,4 +1,5 @@
 /** Applies the active disk leases to running nodes: full, read-only, slow and failing disks. */
+import { sumBy } from 'es-toolkit';
 import type { DiskFault } from '#harness/core/faults/cluster';
 import { formatCount, formatDuration, percent } from '#harness/core/measure/format';
 import type { Evidence, NodeId } from '#harness/core/model/types';
@@ -29,7 +30,7 @@ export function createDiskFaults(context: AgentContext): DiskFaults {
   /** Starts, updates or stops the node's sync tracer according to the active leases. */
   const trace = async (node: NodeId): Promise<Evidence> => {
     const faults = faultsOf(node);
-    const delay = faults.reduce((sum, disk) => sum + (faultOf(disk).delay?.(disk) ?? 0), 0);
+    const delay = sumBy(faults, (disk) => faultOf(disk).delay?.(disk) ?? 0);
     const overrides = faults.flatMap((disk) => faultOf(disk).overrides?.(disk) ?? []);
     const policy = { delay, overrides, metadata: faults.some((disk) => disk.kind === 'disk-slow' && disk.metadata) };
     const idle = delay === 0 && overrides.length === 0;

@@ -5,6 +5,7 @@
  * A disk is filled with one large hidden file. It is made read-only through a second mount, because the flag has to
  * apply to the file system and not to one mount point.
  */
+
 import { randomInt } from 'node:crypto';
 import {
   closeSync,
@@ -23,6 +24,7 @@ import {
 import { open } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { sumBy } from 'es-toolkit';
 import { execa } from 'execa';
 import type { Corruption } from '#harness/core/faults/cluster';
 import { drawUsedBytes } from '#harness/core/faults/used-bytes';
@@ -125,7 +127,7 @@ export async function damage(dataPath: string, corruption: Corruption): Promise<
   const matches = (name: string): boolean => pattern.test(name) || pattern.test(originalName(basename(name)) ?? name);
   const byte = corruption.kind === 'bit-flip' ? corruption.byte : undefined;
   const files = filesIn(dataPath).filter(({ file, size }) => size > (byte ?? 0) && matches(relativeName(file)));
-  const total = files.reduce((sum, { size }) => sum + size, 0);
+  const total = sumBy(files, ({ size }) => size);
   if (total === 0) return { took: false, how: 'its disk has no data to corrupt', nothingToDo: true };
   const draw = (): { file: string; size: number; offset: number } => {
     let offset = randomInt(total);

@@ -1,10 +1,12 @@
 /** Reads a node's listening ports and established TCP connections from the kernel's tables. */
+
 import { readFileSync } from 'node:fs';
+import { sumBy } from 'es-toolkit';
 import type { OpenPort } from '#harness/worlds/common/start-up/model';
 
 /** @param pid any process in the node's network namespace */
 export const countConnections = (pid: number, port: number): number =>
-  ['tcp', 'tcp6'].reduce((sum, table) => sum + countIn(readTable(`/proc/${pid}/net/${table}`), port), 0);
+  sumBy(['tcp', 'tcp6'], (table) => countIn(readTable(`/proc/${pid}/net/${table}`), port));
 
 /** Parses a proc(5) table: index, local address and port in hexadecimal, remote address, state (01 is ESTABLISHED). */
 export function countIn(table: string, port: number): number {

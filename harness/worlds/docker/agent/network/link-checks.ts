@@ -1,4 +1,5 @@
 /** Checks probe results against the active network faults and describes them in one line. */
+import { sumBy } from 'es-toolkit';
 import type { Disturbance } from '#harness/core/faults/cluster';
 import { formatCount } from '#harness/core/measure/format';
 import type { Evidence, NodeId } from '#harness/core/model/types';
@@ -93,7 +94,7 @@ export function verifyHealed(
 }
 
 const total = (links: readonly Link[], field: 'datagrams' | 'sent' | 'twice' | 'late'): number =>
-  links.reduce((sum, link) => sum + link[field], 0);
+  sumBy(links, (link) => link[field]);
 
 /** Checks that the packets on each slowed link take at least the minimum delay. */
 export function verifyDelays(

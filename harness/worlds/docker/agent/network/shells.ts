@@ -1,6 +1,7 @@
 /** Runs frequent commands from shells that wait for them. Node.js blocks for several milliseconds whenever it starts a process. */
-import { spawn } from 'node:child_process';
+
 import { createInterface } from 'node:readline';
+import { execa } from 'execa';
 
 interface CommandResult {
   readonly failed: boolean;
@@ -36,8 +37,7 @@ export async function inNamespace(pid: number, command: readonly string[], input
  * Starts a shell that exits when its input closes, and so with the agent. Any failure shows as the end of its output.
  */
 function startShell(): Shell {
-  const { stdin, stdout } = spawn('sh', { stdio: ['pipe', 'pipe', 'ignore'] }).on('error', () => {});
-  stdin.on('error', () => {});
+  const { stdin, stdout } = execa('sh', { stderr: 'ignore', buffer: false, reject: false });
   return { write: (text) => stdin.write(text), lines: createInterface({ input: stdout })[Symbol.asyncIterator]() };
 }
 

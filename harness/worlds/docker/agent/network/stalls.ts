@@ -2,6 +2,7 @@
  * Holds what a node receives on the connections that are open when a `stall` begins. Each stall has a queue of its own. A released
  * packet does not pass the node's rules again, so it arrives even through a later cut.
  */
+import { sum } from 'es-toolkit';
 import { stalledConnections } from '#harness/core/faults/evidence';
 import type { Evidence } from '#harness/core/model/types';
 import type { AgentContext, RunningNode } from '../context.ts';
@@ -64,7 +65,7 @@ export function createStalls({ running, nodes }: AgentContext): Stalls {
     },
     async end(fault) {
       const counts = await Promise.all(stallsOf(fault).map(release));
-      return { took: true, how: `${counts.reduce((sum, count) => sum + count, 0)} held packets were released` };
+      return { took: true, how: `${sum(counts)} held packets were released` };
     },
     connectionsOf: (node) => [...stalls].flatMap(({ pid, connections }) => (pid === node.pid ? connections : [])),
   };

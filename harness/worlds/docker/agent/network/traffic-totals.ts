@@ -1,4 +1,5 @@
 /** Combines the active network leases into totals for each directed link. */
+import { sumBy } from 'es-toolkit';
 import type { Disturbance } from '#harness/core/faults/cluster';
 import type { NodeId } from '#harness/core/model/types';
 import type { AgentContext } from '../context.ts';
@@ -46,8 +47,8 @@ export function createTrafficTotals({
     const slow = ofKind('slow');
     const rates = ofKind('bandwidth').map(({ bytesPerSecond }) => bytesPerSecond);
     return {
-      mean: slow.reduce((sum, { mean }) => sum + mean, 0) / 1e9,
-      jitter: slow.reduce((sum, { jitter }) => sum + jitter, 0) / 1e9,
+      mean: sumBy(slow, ({ mean }) => mean) / 1e9,
+      jitter: sumBy(slow, ({ jitter }) => jitter) / 1e9,
       loss: combinedShare(ofKind('loss')),
       twice: combinedShare(ofKind('duplication')),
       share: combinedShare(ofKind('reordering')),

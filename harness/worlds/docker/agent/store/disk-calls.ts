@@ -1,4 +1,5 @@
-import { spawnSync } from 'node:child_process';
+import { execaSync } from 'execa';
+import { descriptor } from '#harness/core/util/descriptor';
 import { perlProgram } from '../perl.ts';
 
 /** Makes one of the calls of `perl/disk-calls.pl`, and returns its output. @param file an open descriptor */
@@ -7,10 +8,11 @@ export function diskCall(
   values: readonly (string | number)[],
   file?: number,
 ): string {
-  const { status, stdout, stderr } = spawnSync('perl', [...perlProgram('disk-calls'), name, ...values.map(String)], {
-    stdio: [file ?? 'ignore'],
-    encoding: 'utf8',
+  const { failed, stdout, stderr } = execaSync('perl', [...perlProgram('disk-calls'), name, ...values.map(String)], {
+    stdin: file === undefined ? 'ignore' : descriptor(file),
+    stripFinalNewline: false,
+    reject: false,
   });
-  if (status !== 0) throw new Error(`${name} failed (${String(stderr).trim()})`);
+  if (failed) throw new Error(`${name} failed (${String(stderr).trim()})`);
   return stdout;
 }

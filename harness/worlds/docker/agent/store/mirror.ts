@@ -1,6 +1,8 @@
 /** Follows a folder by looking at it, so that it does not matter how a program has changed it. Each look returns the changes. */
+
 import { fstatSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
+import { sumBy } from 'es-toolkit';
 import {
   type Changes,
   type Content,
@@ -119,6 +121,6 @@ export class Mirror {
 
   #pagesBeside(file: FileId): number {
     const others = filesIn(this.names).filter((other) => other !== file);
-    return others.reduce((sum, other) => sum + (this.#pageCounts.get(other) ?? 0), 0);
+    return sumBy(others, (other) => this.#pageCounts.get(other) ?? 0);
   }
 }

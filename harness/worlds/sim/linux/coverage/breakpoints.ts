@@ -1,4 +1,5 @@
 /** Sets breakpoints at the functions that a search has not reached yet, in one start of a container. */
+import { sum } from 'es-toolkit';
 import type { CodeWatch, ProgramFile } from '#harness/core/model/world';
 import type { Inode } from '../files/inode.ts';
 import type { Link } from '../link/link.ts';
@@ -56,7 +57,7 @@ export class Breakpoints {
 
   /** The memory that the programs would not need without breakpoints. */
   footprint(): number {
-    return [...this.copied.values()].reduce((sum, bytes) => sum + bytes, 0);
+    return sum([...this.copied.values()]);
   }
 
   /** A program that listens on the network is the server. The others are its scripts and tools. */

@@ -1,4 +1,5 @@
 /** Adds up the functions that were reached: in one trial, or in a whole search. */
+import { sumBy } from 'es-toolkit';
 import type { CodeWatch, ProgramFile, ProgramHits } from '#harness/core/model/world';
 import { addProgramCode, type ProgramCode, programCodeOf } from '#harness/core/search/reached-code';
 import { functionsOf, keyOf } from './functions.ts';
@@ -35,7 +36,7 @@ export class CodeLedger implements CodeWatch {
 
   /** Counts the reached functions of the programs that have listened on the network. */
   count(): number {
-    return [...this.accounts.values()].reduce((sum, { reached, serves }) => sum + (serves ? reached.size : 0), 0);
+    return sumBy([...this.accounts.values()], ({ reached, serves }) => (serves ? reached.size : 0));
   }
 
   /** Names the functions of the programs that have listened on the network. */

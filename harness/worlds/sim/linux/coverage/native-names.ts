@@ -2,15 +2,16 @@
  * Turns the symbols of Rust, C and C++ into names, lines and packages. That takes `c++filt` and `addr2line`, which come with
  * the C compiler that builds the kernel. Without them, the symbols stay as they are.
  */
-import { spawn } from 'node:child_process';
+
 import { randomUUID } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { type FileHandle, open, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, normalize } from 'node:path';
-import { text } from 'node:stream/consumers';
+import { execa } from 'execa';
 import type { ProgramFile } from '#harness/core/model/world';
 import type { CodeFunction } from '#harness/core/search/reached-code';
+import { descriptor } from '#harness/core/util/descriptor';
 import type { ProgramFunction } from './functions.ts';
 
 type Marked = ProgramFunction & Pick<CodeFunction, 'isReached'>;
@@ -102,10 +103,14 @@ async function namelessCopyOf({ file, offset, length }: NonNullable<ProgramFile[
 /** Resolves to the lines of the tool's answer, or to none if it is missing or fails. */
 async function ask(tool: string, args: string[], lines: readonly string[], file?: FileHandle): Promise<string[]> {
   // With this variable, the tools would fetch debugging information from the network.
-  const env = { ...process.env, DEBUGINFOD_URLS: '' };
-  const child = spawn(tool, args, { stdio: ['pipe', 'pipe', 'ignore', file?.fd], env, timeout: toolTimeoutMs });
-  const exit = new Promise((resolve) => child.on('error', resolve).on('close', resolve));
-  child.stdin?.on('error', () => child.kill()).end(`${lines.join('\n')}\n`);
-  const answer = child.stdout === null ? '' : await text(child.stdout);
-  return (await exit) === 0 ? answer.trimEnd().split('\n') : [];
+  const env = { DEBUGINFOD_URLS: '' };
+  const { failed, stdout } = await execa(tool, args, {
+    input: `${lines.join('\n')}\n`,
+    stdio: ['pipe', 'pipe', 'ignore', file === undefined ? 'ignore' : descriptor(file.fd)],
+    env,
+    timeout: toolTimeoutMs,
+    maxBuffer: 2 ** 28,
+    reject: false,
+  });
+  return failed ? [] : stdout.trimEnd().split('\n');
 }

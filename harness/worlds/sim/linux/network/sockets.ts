@@ -1,4 +1,5 @@
 /** Connects the kernel's sockets to the simulated network. */
+import { sumBy } from 'es-toolkit';
 import { milliseconds, seconds } from '#harness/core/model/define';
 import { assert } from '#harness/core/util/errors';
 import type { DatagramSocket, Endpoint, Listener, Stream, StreamEvents } from '../../programs/machine.ts';
@@ -113,7 +114,7 @@ export class Sockets {
         post('accepted', [listener.id, accepted, ipNumber(stream.remote.address), stream.remote.port]);
         return this.eventsOf(accepted);
       };
-      return machine.listen(at, accept, () => candidatesAmong(sockets).reduce((room, each) => room + roomOf(each), 0));
+      return machine.listen(at, accept, () => sumBy(candidatesAmong(sockets), (each) => roomOf(each)));
     });
   }
 

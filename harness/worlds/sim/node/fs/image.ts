@@ -3,10 +3,11 @@
  * over the packages that are installed on this machine. Without a container, the application's project is at its own path. The rest of
  * the real disk is hidden, because it differs between runs and machines.
  */
+
 import { readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
+import { memoize } from 'es-toolkit';
 import type { ImageBuild } from '#harness/core/model/stack/container';
-import { memoize } from '../memoize.ts';
 import { type Files, filesOfBuild } from './build.ts';
 import { hostNames, hostStats, isHostFile, isOnHost } from './host.ts';
 import { ancestorsOf, isWithin, namesToward } from './paths.ts';

@@ -2,11 +2,11 @@
 
 import { readFileSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
+import { memoize } from 'es-toolkit';
 import { createPathsMatcher, getTsconfig, type TsConfigJson } from 'get-tsconfig';
 import type { PathConditions, PathConditionsMap } from 'resolve-pkg-maps';
 import type { Image } from '../fs/image.ts';
 import type { Tree } from '../fs/tree.ts';
-import { memoize } from '../memoize.ts';
 
 export interface Package {
   readonly folder: string;

@@ -2,11 +2,12 @@
  * Node's module resolution. The host's resolver cannot be used: it knows only the `require` conditions, and tsx and
  * vitest change it. Like a bundler, this one also lets ES modules omit extensions.
  */
+
 import { isBuiltin } from 'node:module';
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { memoize } from 'es-toolkit';
 import { resolveExports, resolveImports } from 'resolve-pkg-maps';
-import { memoize } from '../memoize.ts';
 import { outsideProcess } from '../process.ts';
 import {
   isTypeScript,

@@ -1,5 +1,5 @@
 /** Conversions for the time zone of a process, which is its `TZ` or UTC, whatever the zone of the real machine is. */
-import { memoize } from '../memoize.ts';
+import { memoize } from 'es-toolkit';
 import type { NodeProcess } from '../process.ts';
 
 /** The constructor itself, even if the global has been replaced. */
