@@ -74,9 +74,9 @@ describe('without `repairsTornWrites`', () => {
   const [clean, busy] = [cutAfter(0), cutAfter(2000)];
 
   it('a plain power cut still tears a write, and the store may refuse to start', async () => {
-    const { history, anomalies, exemptions } = await play(storeWith([neverSyncs], { survives: 'power-loss' }), busy);
+    const { history, valid, exemptions } = await play(storeWith([neverSyncs], { survives: 'power-loss' }), busy);
     expect(history.faults.find(({ nemesis }) => nemesis === 'power')?.struck[0]).toMatchObject({ isPartial: true });
-    expect(anomalies).toEqual([]);
+    expect(valid).toBe('valid');
     expect(exemptions).toHaveProperty(['damaged-node']);
   });
 

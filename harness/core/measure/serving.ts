@@ -8,6 +8,7 @@
  * - `no-recovery`: something that had worked did not work again after the last heal.
  */
 
+import { type RecoveryOutcome, recoveryNote } from '../model/steps.ts';
 import type { History, Operation } from '../model/types.ts';
 import { type Anomaly, type Checker, invalid, unknown, type Verdict, valid } from '../model/verdict.ts';
 import { isApplication, withoutInvariantReads } from './application.ts';
@@ -95,12 +96,15 @@ function check(
   if (served < least * load.length && history.header.changed?.isTrial !== true) {
     return inconclusive(`only ${counts}, but the scenario's \`leastSuccess\` requires ${percent(least)}`);
   }
-  const failures = least === 0 || isApplication(history) ? [] : failuresAtEnd(history);
+  const failures = least === 0 || isApplication(history) || hasRightlyRefused(history) ? [] : failuresAtEnd(history);
   if (failures.length === 0) return valid(name, counts, details);
   return inconclusive(
     `${counts}, but the last ${formatCount(failures.length)} failed after all faults were healed (${commonestError(failures)}): check that the system is still running`,
   );
 }
+
+const hasRightlyRefused = ({ events }: History): boolean =>
+  events.some(({ name, data }) => name === recoveryNote && (data as RecoveryOutcome).result === 'refused');
 
 const noneOf = (operations: readonly Operation[], noun: string): string =>
   `none of ${formatCount(operations.length)} ${noun} succeeded (${commonestError(operations)})`;

@@ -1,6 +1,6 @@
 /** Plays a scenario's steps beside the load, and records whether their situation arose. */
 
-import { hostStallNote, type StepControls, type Steps, situationNote } from '../../core/model/steps.ts';
+import { hostStallNote, type StepControls, type Steps, situationNote, untestedNote } from '../../core/model/steps.ts';
 import { GivenUp, pollInterval } from './controls.ts';
 import { whileIdleTimeLasts } from './idle-time.ts';
 
@@ -13,7 +13,12 @@ export async function playSteps(steps: Steps, controls: StepControls): Promise<v
     controls.note(situationNote, { arose: true, because: proof ?? 'only the first steps were played' });
   } catch (error) {
     if (!(error instanceof GivenUp)) throw error;
-    controls.note(situationNote, { arose: false, because: error.message });
+    // A search cannot go on without a node that rightly refuses to work, but its rounds so far count.
+    const refusing = steps.hasEpisodes ? (steps.mayRefuse?.(controls.soFar()) ?? []) : [];
+    const arose = refusing.length > 0;
+    const because = arose ? `${refusing.join(', ')} refused to work, so no further round was played` : error.message;
+    if (arose && !controls.soFar().header.changed?.isTrial) controls.note(untestedNote, because);
+    controls.note(situationNote, { arose, because });
   }
 }
 
