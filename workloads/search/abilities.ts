@@ -8,6 +8,7 @@ import { canInject } from './faults.ts';
 import type { Generation } from './generation.ts';
 import { crashField } from './moves/definition.ts';
 import type { Need } from './moves/needs.ts';
+import type { Damage } from './moves/parts/damages.ts';
 import { nodesToUpgrade } from './moves/parts/redeploy.ts';
 import { nodesToStop } from './moves/parts/stops.ts';
 import { type Move, type MoveName, moves } from './moves.ts';
@@ -16,7 +17,6 @@ import { isOfAll } from './witnesses/aims.ts';
 import { type Wanted, wantedBy } from './witnesses/witnesses.ts';
 
 export type Crash = Extract<Move, { do: 'restart' }>['by'];
-export type Damage = Extract<Move, { do: 'damage' }>['by'];
 
 export interface Abilities {
   readonly reactsWithinMs: number;

@@ -3,9 +3,9 @@
 import { seconds } from '../../harness/core/model/define.ts';
 import type { Nanos, NodeId, Operation } from '../../harness/core/model/types.ts';
 import type { Random } from '../../harness/core/util/random.ts';
-import type { Damage } from './abilities.ts';
 import type { RandomHook } from './background.ts';
 import type { FaultChoice } from './faults.ts';
+import type { Damage } from './moves/parts/damages.ts';
 import type { Aim } from './witnesses/aims.ts';
 import type { Call } from './witnesses/calls.ts';
 

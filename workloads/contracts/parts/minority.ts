@@ -1,7 +1,7 @@
 /** The promises about a replica whose files are damaged or erased, and what they allow that replica. */
 
 import type { History, NodeId } from '#harness/core/model/types';
-import type { Damage } from '../../search/abilities.ts';
+import type { Damage } from '../../search/moves/parts/damages.ts';
 import type { Need } from './definition.ts';
 import { type Injected, injected } from './history.ts';
 import { flag, type Stated } from './promises.ts';

@@ -16,9 +16,10 @@ import { hasExited } from '../play/writes/duty.ts';
 import { tryWrite } from '../play/writes/try-write.ts';
 import { type FieldsOf, type MoveDefinition, unlessAmong } from './definition.ts';
 import { ofReplicas } from './needs.ts';
+import { damages } from './parts/damages.ts';
 import { cutOff } from './parts/outages.ts';
 
-const fields = { by: z.enum(['bit-flip', 'cut-short', 'wipe']) };
+const fields = { by: z.enum(damages) };
 type Move = FieldsOf<typeof fields>;
 
 export const damage: MoveDefinition<'damage', typeof fields> = {

@@ -7,9 +7,9 @@ import { isOk } from '#harness/core/measure/outcomes';
 import { injectedFaults } from '#harness/core/measure/phases';
 import type { StepControls } from '#harness/core/model/steps';
 import type { Fault, History } from '#harness/core/model/types';
-import type { Damage } from '../abilities.ts';
 import { canInject, type FaultChoice } from '../faults.ts';
 import type { Generation } from '../generation.ts';
+import type { Damage } from '../moves/parts/damages.ts';
 import { callsOf, hookSucceeded } from './calls.ts';
 
 export interface Aim {
