@@ -70,7 +70,7 @@ describe('a Node.js program is found', () => {
       COPY --chown=node package*.json ./
       RUN <<END
       CMD not an instruction
-      END
+END
       FROM node:22-slim
       ENV PORT=80 \\
           NODE_ENV="production"
