@@ -69,7 +69,8 @@ function recordOf(folder: string): Omit<Recorded, 'exitCode'> {
   const anomalies = new Set<string>();
   JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8'), (key, value) => {
     if (key === 'findings') outcomes.push(...value.map(({ outcome }: { outcome: string }) => outcome));
-    if (key === 'anomalies' && Array.isArray(value)) for (const anomaly of value) anomalies.add(anomaly.name ?? anomaly);
+    if (key === 'anomalies' && Array.isArray(value))
+      for (const anomaly of value) anomalies.add(anomaly.name ?? anomaly);
     return value;
   });
   const histories = readdirSync(folder).filter((name) => name.endsWith('.jsonl'));
