@@ -3,8 +3,6 @@
  * gigabytes.
  */
 
-import { sumBy } from 'es-toolkit';
-
 export const chunkSize = 256 * 1024;
 const smallestChunk = 1024;
 
@@ -55,7 +53,7 @@ export class SparseBytes {
   resize(length: number): void {
     if (length < this.length) {
       const last = Math.floor(length / chunkSize);
-      this.footprint -= sumBy(this.chunks.splice(last + 1), (chunk) => chunk.length);
+      this.footprint -= this.chunks.splice(last + 1).reduce((sum, chunk) => sum + chunk.length, 0);
       if (this.chunks[last] !== undefined) this.reserve(last, 0).fill(0, length % chunkSize);
     }
     this.length = length;
