@@ -2,7 +2,6 @@
 
 import { resolve } from 'node:path';
 import { execaSync } from 'execa';
-import { defined } from '#harness/core/util/defined';
 import { HarnessError } from '#harness/core/util/errors';
 import { shellWord } from '#harness/core/util/shell';
 import { parseConfig } from './config-output.ts';
@@ -12,8 +11,13 @@ import { contentVariables, entriesOf, type Mapping, type Request, type Resolutio
 export type Command = readonly [string, ...string[]];
 
 const TIMEOUT_SECONDS = 60;
-const LIMITS = { timeout: TIMEOUT_SECONDS * 1000, killSignal: 'SIGKILL', maxBuffer: 2 ** 28 } as const;
-const OPTIONS = { ...LIMITS, extendEnv: false, reject: false } as const;
+const OPTIONS = {
+  timeout: TIMEOUT_SECONDS * 1000,
+  killSignal: 'SIGKILL',
+  maxBuffer: 2 ** 28,
+  extendEnv: false,
+  reject: false,
+} as const;
 const NO_REMOTE_FILES = { COMPOSE_EXPERIMENTAL_GIT_REMOTE: 'false', COMPOSE_EXPERIMENTAL_OCI_REMOTE: 'false' };
 
 const probed = new Map<string, boolean>();
@@ -80,7 +84,7 @@ function config([program, ...prefix]: Command, request: Request, input = ''): Ma
     ...OPTIONS,
     cwd: folder,
     env,
-    ...defined({ input }),
+    input,
   });
   const { exitCode, signal, stdout, stderr = '' } = result;
   const failure = (reason: string, hint = `Check it with \`${[program, ...args].map(shellWord).join(' ')}\`.`) =>
