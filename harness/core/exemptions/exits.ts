@@ -42,6 +42,7 @@ function isOfDamagedNode({ at, node }: NodeEvent, history: History, { steps }: E
     ...history,
     faults: history.faults.filter(({ from }) => from <= at),
     events: history.events.filter((event) => event.at <= at),
+    observations: history.observations.filter((seen) => seen.at <= at),
     operations: history.operations.filter(({ calledAt }) => calledAt <= at),
   };
   return [steps.mayRefuse?.(before), steps.mayStayDown?.(before)].flat().includes(node);

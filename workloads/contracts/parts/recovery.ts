@@ -36,10 +36,12 @@ export function refusingNodes(history: History, promises: object): readonly Node
 }
 
 /** It has exited, or has served nothing in all its time to recover. In a group, a follower may serve nothing by design. */
-function refusesSince(cut: Fault, node: NodeId, { header, operations, events }: History): boolean {
+function refusesSince(cut: Fault, node: NodeId, { header, operations, events, observations }: History): boolean {
   const asked = operations.filter((one) => one.node === node && one.calledAt > cut.from);
   if (asked.some(isOk)) return false;
-  if (events.some((event) => event.node === node && event.kind === 'crashed' && isRecent(cut, event.at))) return true;
+  const hasExited = events.some((event) => event.node === node && event.kind === 'crashed' && isRecent(cut, event.at));
+  const isBack = observations.some((seen) => seen.node === node && seen.at > cut.from && !isRecent(cut, seen.at));
+  if (hasExited && !isBack) return true;
   const deadline = (cut.until ?? Number.POSITIVE_INFINITY) + (header.load?.recoverWithin ?? 0);
   return header.nodes.length === 1 && asked.some(({ calledAt }) => calledAt > deadline);
 }
