@@ -185,7 +185,7 @@ export const inOrder = (nodes: readonly NodeId[], chosen: readonly NodeId[]): No
 export function processNemesis(fault: {
   readonly name: string;
   readonly about: string;
-  readonly kind: 'kill' | 'stop' | 'pause' | 'power';
+  readonly kind: 'kill' | 'stop' | 'pause';
   readonly verb: string;
 }): Nemesis {
   return defineNemesis({

@@ -54,7 +54,7 @@ const evidence = listOf(
     nothingToDo: optional(oneOf(true)),
     affected: optional(count),
     torn: optional(oneOf(true)),
-    isPartial: optional(oneOf(true)),
+    partlyLostAt: optional(listOf(string)),
     isUnstaged: optional(oneOf(true)),
   }),
 );

@@ -130,7 +130,7 @@ describe('written steps', () => {
   });
 
   it('say whether they have measured a promised time', async () => {
-    const goal = 'no trial measured the promise `failoverWithin`';
+    const goal = 'the promise `failoverWithin` was never measured';
     const overlapping = await play(roundOf('read', [served, 'leader', swap]));
     const leaderLost = roundOf(
       'read',

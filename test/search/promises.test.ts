@@ -75,7 +75,7 @@ describe('without `repairsTornWrites`', () => {
 
   it('a plain power cut still tears a write, and the store may refuse to start', async () => {
     const { history, valid, exemptions } = await play(storeWith([neverSyncs], { survives: 'power-loss' }), busy);
-    expect(history.faults.find(({ nemesis }) => nemesis === 'power')?.struck[0]).toMatchObject({ isPartial: true });
+    expect(history.faults.find(({ nemesis }) => nemesis === 'power')?.struck[0]).toHaveProperty('partlyLostAt');
     expect(valid).toBe('valid');
     expect(exemptions).toHaveProperty(['damaged-node']);
   });

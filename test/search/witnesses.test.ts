@@ -40,11 +40,9 @@ describe('a search', () => {
     expect(await search(service)).toMatchObject({ exitCode: 0 });
   });
 
-  it('finds a store that never syncs, although its refusal of a torn record ends the first trial', async () => {
+  it('finds a store that never syncs in its first trial, although it refuses a torn record', async () => {
     const service = storeWith([{ on: 'start', does: 'never syncs' }], { survives: 'power-loss' });
-    expect(await search(service)).toMatchObject({ exitCode: 2 });
-    const untilFound = { search: { ...oneTrial.search, time: 120e9 }, shrinkFor: 0 };
-    expect(await search(service, untilFound)).toMatchObject({ exitCode: 1 });
+    expect(await search(service)).toMatchObject({ exitCode: 1 });
   });
 
   it('is inconclusive if a hook never succeeds', async () => {

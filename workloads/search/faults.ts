@@ -15,8 +15,8 @@ export interface FaultChoice {
   readonly hitsAll?: boolean;
   /** It hits a primary that is not among the `Replicas`, and that no other move may touch. Such faults get rounds of their own. */
   readonly hitsPrimary?: boolean;
-  /** Resolves to undefined if it is skipped. */
-  inject(): Promise<InjectedFault | undefined>;
+  /** Resolves to undefined if it is skipped. @param options of the nemesis, for a fault that hits all nodes */
+  inject(options?: JsonObject): Promise<InjectedFault | undefined>;
 }
 
 const crashes = ['kill', 'stop', 'power', 'torn-write'];
@@ -46,7 +46,7 @@ export const onEach = (
       kind,
       restarts: crashes.includes(kind),
       hitsAll: target === 'all',
-      inject: () => tryInject(kind, { target }),
+      inject: (options) => tryInject(kind, { ...options, target }),
     })),
   );
 

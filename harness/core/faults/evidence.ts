@@ -8,12 +8,13 @@ export function allOf(parts: readonly Evidence[], separator: string): Evidence {
   if (acted.length === 0) return { took: false, how, nothingToDo: true };
   const counts = acted.flatMap(({ affected }) => affected ?? []);
   const affected = counts.length > 0 && { affected: sum(counts) };
+  const partlyLostAt = acted.flatMap((part) => part.partlyLostAt ?? []);
   return {
     took: acted.every(({ took }) => took),
     how,
     ...affected,
     ...(acted.some(({ torn }) => torn) && { torn: true }),
-    ...(acted.some(({ isPartial }) => isPartial) && { isPartial: true }),
+    ...(partlyLostAt.length > 0 && { partlyLostAt }),
   };
 }
 

@@ -13,13 +13,16 @@ const name = 'situation';
  * Evidence that a history could have given, such as the success of a hook. If it is missing, the test is not a plain pass. With the kind
  * `no-witness`, or in a trial, another run of the test may make up for it.
  */
-export interface Sought extends Concern {
+export interface Sought extends Concern, Pick<Witness, 'isOfSearch'> {
   readonly isSeen?: boolean;
   /** Names it in the same way in every trial. Default: `because`. */
   readonly goal?: string;
 }
 
-const asWitness = ({ because, goal = because, isSeen = false }: Sought): Witness => witnessOf(goal, isSeen);
+const asWitness = ({ because, goal = because, isSeen = false, isOfSearch }: Sought): Witness => ({
+  ...witnessOf(goal, isSeen),
+  ...(isOfSearch && { isOfSearch }),
+});
 
 /** @param soughtIn finds what is missing from a history whose steps have claimed their situation */
 export const situationWith = (soughtIn: (history: History) => readonly Sought[]): Checker => ({

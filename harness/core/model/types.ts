@@ -134,8 +134,8 @@ export interface Evidence {
   readonly affected?: number;
   /** For a power cut: it left only a part of a write on the disk. */
   readonly torn?: true;
-  /** For a power cut: it kept some of the unsynced data and lost the rest, so a record may be incomplete. */
-  readonly isPartial?: true;
+  /** For a power cut: the nodes that kept some of their unsynced data and lost the rest, so that a record may be incomplete. */
+  readonly partlyLostAt?: readonly NodeId[];
   /** A fault with several steps never got to its last. */
   readonly isUnstaged?: true;
 }

@@ -1,7 +1,7 @@
 /** Faults that kill, stop or pause simulated processes. */
 import type { Cluster } from '../../core/faults/cluster.ts';
 import type { Corruption, FaultTable } from '../../core/faults/faults.ts';
-import type { Evidence } from '../../core/model/types.ts';
+import type { Evidence, NodeId } from '../../core/model/types.ts';
 import type { PowerLoss } from './disk/disk.ts';
 import type { Host as NodeHost } from './host.ts';
 import type { Injector } from './injector.ts';
@@ -44,7 +44,7 @@ export function processFaults<H extends Host>(
     const loss = host.holdDown(how, tears);
     const details = after(loss);
     const evidence = { took: !host.up(), how: `${before} → ${status(host)}${details === '' ? '' : `; ${details}`}` };
-    return { ...evidence, ...(loss && leftoversOf(loss)) };
+    return { ...evidence, ...(loss && leftoversOf(host.id, loss)) };
   };
   const noDetails = (): string => '';
 
@@ -124,9 +124,9 @@ export function release(host: Host): Evidence {
 /** A crash during startup is not a failed heal. It is recorded in the history and checked there. */
 const statusAfterStart = (host: Host): string => (host.up() ? status(host) : 'crashed during startup');
 
-function leftoversOf({ survived, torn, vanished }: PowerLoss): Pick<Evidence, 'torn' | 'isPartial'> {
-  if (torn > 0) return { torn: true, isPartial: true };
-  return survived > 0 && vanished > 0 ? { isPartial: true } : {};
+function leftoversOf(node: NodeId, { survived, torn, vanished }: PowerLoss): Pick<Evidence, 'torn' | 'partlyLostAt'> {
+  if (torn > 0) return { torn: true, partlyLostAt: [node] };
+  return survived > 0 && vanished > 0 ? { partlyLostAt: [node] } : {};
 }
 
 const describeLoss = (loss: PowerLoss | undefined): string =>

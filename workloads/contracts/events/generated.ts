@@ -91,7 +91,10 @@ function withReplicas(bus: Bus, generation: Generation): Generation {
   const publish = (node: NodeId): Promise<Operation> => bus.publish(keyAt(bus, node, 'k1'));
   const failover = failoverOf(bus, promises, { nodes, write: publish, probe: publish });
   // These faults need a broker that works, but the last round may have ended with an election.
-  const whenServing = generation.faults.map((choice) => ({ ...choice, inject: () => bus.drain().then(choice.inject) }));
+  const whenServing = generation.faults.map((choice) => ({
+    ...choice,
+    inject: () => bus.drain().then(() => choice.inject()),
+  }));
   return { ...generation, ...failover, faults: [...failover.faults, ...whenServing], backends: [] };
 }
 

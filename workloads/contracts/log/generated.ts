@@ -142,10 +142,10 @@ function createGate({ sleep }: StepControls) {
     betweenCalls: ({ inject, ...choice }: FaultChoice): FaultChoice => ({
       ...choice,
       restarts: false,
-      async inject() {
+      async inject(options) {
         isClosed = true;
         while (open > 0) await sleep(pollInterval);
-        await (await inject())?.heal();
+        await (await inject(options))?.heal();
         isClosed = false;
         return undefined;
       },

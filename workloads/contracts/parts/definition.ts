@@ -163,6 +163,8 @@ export interface Plan extends Partial<Pick<Scenario, Tuning>> {
   readonly nemeses?: readonly string[];
   /** The rules of the model that the scenario is about, by name. Their measurements are printed. Any other rule can still fail. */
   readonly shows?: readonly string[];
+  /** The promised limits without whose measurement a search is inconclusive. */
+  readonly mustMeasure?: readonly string[];
   /** Whether the scenario relies on an answer to this request under this fault. Without any, it is inconclusive. Default: it may wait. */
   needsAnswer?(request: Operation, fault: Fault): boolean;
   /** See `Steps.run`. Before their first fault, they must see each operation succeed (`try-out.ts`). */

@@ -28,10 +28,10 @@ export function unrepairedNodes(history: History, promises: object): readonly No
 
 /** Those, and the nodes that have not got over a power cut which happened to tear a write. Any other node must. */
 export function refusingNodes(history: History, promises: object): readonly NodeId[] {
-  const cuts = repairsTornWrites(promises)
-    ? []
-    : history.faults.filter(({ struck }) => struck.some(({ isPartial }) => isPartial));
-  const refusing = cuts.flatMap((cut) => cut.nodes.filter((node) => refusesSince(cut, node, history)));
+  const faults = repairsTornWrites(promises) ? [] : history.faults;
+  const refusing = faults.flatMap((cut) =>
+    cut.struck.flatMap(({ partlyLostAt = [] }) => partlyLostAt).filter((node) => refusesSince(cut, node, history)),
+  );
   return [...new Set([...unrepairedNodes(history, promises), ...refusing])];
 }
 

@@ -35,6 +35,7 @@ export const generated = scenario({
     ...(promises.toleratesClockSkew ? ['clock'] : []),
   ],
   timeouts: 0,
+  mustMeasure: ['availableWithin', 'repairedWithin'],
   steps(store) {
     const { promises, has, faultRandom: random, now, soFar } = store;
     let verifiedAt = 0;

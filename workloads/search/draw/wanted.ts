@@ -83,8 +83,10 @@ function stepsFor({ abilities, random, between }: Swarm, means: Means): Draft[] 
     case 'fault': {
       const candidates = abilities.faults.filter((one) => one.kind === means.kind && (one.hitsAll || !means.hitsAll));
       const { kind, choice = random.pick(candidates).choice } = means;
+      // A store may refuse a torn record, and then nothing would show what it has lost.
+      const whole = kind === 'power' && means.hitsAll && ({ tears: false } as const);
       return [
-        after(random.int(1000, 2000), 'any', { do: 'fault', kind, choice }),
+        after(random.int(1000, 2000), 'any', { do: 'fault', kind, choice, ...whole }),
         // New writes would cover up what a crash has lost.
         ...(means.hitsAll ? [silence] : []),
         allReturn(between(0.5, 1.5)),

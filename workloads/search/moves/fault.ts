@@ -12,6 +12,8 @@ const fields = {
   kind: nameField,
   /** Which of the faults of that kind, from 0. */
   choice: z.number().int().min(0).max(10_000).default(0),
+  /** With `false`, a power cut of all nodes loses all unsynced data, and so leaves no half-written record. */
+  tears: z.literal(false).optional(),
 };
 type Move = FieldsOf<typeof fields>;
 
@@ -25,20 +27,24 @@ export const fault: MoveDefinition<'fault', typeof fields> = {
   play,
 };
 
-function whyNot({ kind, choice }: Move, { faults }: Abilities): Reason | undefined {
-  const choices = faults.filter((one) => one.kind === kind).length;
+function whyNot({ kind, choice, tears }: Move, { faults }: Abilities): Reason | undefined {
+  const ofKind = faults.filter((one) => one.kind === kind);
+  const choices = ofKind.length;
   if (choices === 0) return unlessAmong(kind, [...new Set(faults.map((one) => one.kind))], 'have a fault');
   const hint = `Give a \`choice\` from 0 to ${choices - 1}.`;
-  return choice < choices ? undefined : [`the fault \`${kind}\` has no choice ${choice}`, hint];
+  if (choice >= choices) return [`the fault \`${kind}\` has no choice ${choice}`, hint];
+  const cutsAllPower = kind === 'power' && ofKind[choice]?.hitsAll === true;
+  if (tears === false && !cutsAllPower) return ['`tears` applies only to a power cut of all nodes', 'Remove it.'];
+  return undefined;
 }
 
-async function play({ round, search, tell }: MoveContext, { kind, choice }: Move): Promise<void> {
+async function play({ round, search, tell }: MoveContext, { kind, choice, tears }: Move): Promise<void> {
   const { generation, soFar } = search;
   // The promises cover a contract's own fault only if no other fault is active.
   await round.disruptions.end(round.disruptions.active);
   const before = soFar().faults.length;
   const chosen = generation.faults.filter((one) => one.kind === kind)[choice];
-  const fault = await chosen?.inject();
+  const fault = await chosen?.inject(tears === false && search.cluster.simulatesPrograms ? { tears: 'no' } : {});
   if (chosen?.endsRun) search.endedBecause ??= `the service need not go on after the fault \`${kind}\``;
   const injected = soFar()
     .faults.slice(before)

@@ -110,14 +110,22 @@ function largerSideOf({ nodes: side, options }: Injected, nodes: readonly NodeId
   return options.between === undefined && others.length > side.length ? others : [];
 }
 
-/** Makes it a goal of a search to measure each promise that has a rule of its own. Most trials have no fault to which it applies. */
-export function measuredPromises(history: History, rules: readonly Checker[], promises: object): Sought[] {
-  if (!history.header.changed?.isTrial) return [];
+/**
+ * Seeks a measurement of each promise that has a rule of its own. A search needs one of those that it is meant to test. The others
+ * are only its goals, because scripted scenarios bring about their situations.
+ */
+export function measuredPromises(
+  history: History,
+  rules: readonly Checker[],
+  promises: object,
+  needed: readonly string[],
+): Sought[] {
+  const isSought = ({ name }: Checker): boolean => needed.includes(name) || history.header.changed?.isTrial === true;
   return rules
-    .filter(({ name }) => Boolean(Reflect.get(promises, name)))
+    .filter((rule) => Boolean(Reflect.get(promises, rule.name)) && isSought(rule))
     .map((rule) => ({
-      kind: 'not-tried',
-      because: `no trial measured the promise \`${rule.name}\``,
+      ...(needed.includes(rule.name) ? { kind: 'no-witness', isOfSearch: true } : { kind: 'not-tried' }),
+      because: `the promise \`${rule.name}\` was never measured`,
       isSeen: !rule.check(history).abstained,
     }));
 }

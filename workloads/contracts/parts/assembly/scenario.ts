@@ -37,6 +37,7 @@ export function scenarioOf<Promises extends object>(
     isOpenEnded,
     hasEpisodes,
     shows = [],
+    mustMeasure = [],
     needsAnswer,
     ...tuning
   } = plan;
@@ -52,7 +53,7 @@ export function scenarioOf<Promises extends object>(
   const recover = (controls: RecoveryControls): Promise<void> => definition.recover(controls, given);
   const situation = situationWith((history) => [
     ...soughtEvidence(history, needsAnswer),
-    ...measuredPromises(history, rules, promises),
+    ...measuredPromises(history, rules, promises, mustMeasure),
   ]);
   return {
     concurrency: 1,

@@ -27,6 +27,8 @@ interface QuorumScenario extends Omit<ScenarioDefinition<Promises>, 'plan'> {
   readonly repair?: 'automatic' | 'hook';
   /** `repair` is called in the background. Most scenarios need their replicas to stay behind. */
   readonly withRepairs?: true;
+  /** See `Plan.mustMeasure`. */
+  readonly mustMeasure?: readonly string[];
   steps(store: Store): Promise<string>;
 }
 
@@ -35,6 +37,7 @@ export const scenario = ({
   timeouts,
   repair: wanted,
   withRepairs,
+  mustMeasure = [],
   steps,
   ...rest
 }: QuorumScenario): ScenarioDefinition<Promises> => ({
@@ -49,6 +52,7 @@ export const scenario = ({
       nemeses: nemeses(promises),
       adapt: withPartialWrites,
       shows: ['availableWithin', ...(repair === 'automatic' ? ['repairedWithin'] : [])],
+      mustMeasure,
       async steps(controls) {
         const store = storeOf(controls, given);
         await tryAll(store);
