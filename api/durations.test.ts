@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { createRandom } from '../harness/core/util/random.ts';
-import { notebook } from '../harness/run/notebook.fixture.ts';
 import { quiet } from '../harness/run/run.fixture.ts';
 import { durationOption } from '../nemeses/options.ts';
+import { notebook } from '../targets/catalogue/notebook.fixture.ts';
 import { nothing, sleep, timeLimit } from './generators.ts';
 import {
   checkers,

@@ -93,5 +93,7 @@ it('no entry point imports the catalogue of targets', async () => {
   });
   const files = Object.keys(metafile.inputs);
   expect(files).toContain('targets/extensions.ts');
-  expect(files.filter((file) => /^(cli\/|targets\/(catalogue|index|libraries|\w+\/index\.ts))/.test(file))).toEqual([]);
+  expect(files.filter((file) => /^(cli\/|targets\/(catalogue\.ts|index|libraries|\w+\/index\.ts))/.test(file))).toEqual(
+    [],
+  );
 });

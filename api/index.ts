@@ -6,14 +6,6 @@
  */
 
 export { type Config, type ConfigInput, defineConfig } from '../controller/options/define-config.ts';
-export type { KnownFailure } from '../harness/config.ts';
-export type {
-  Finding,
-  FindingStatus,
-  FixedRuns,
-  RunResult,
-  SuiteResult,
-} from '../harness/core/codec/stored.ts';
 export type {
   ActiveFault,
   Cluster,
@@ -23,6 +15,7 @@ export type {
   Nemesis,
   Topology,
 } from '../harness/core/faults/cluster.ts';
+export type { FaultExclusion, FaultModel, MatrixFault } from '../harness/core/faults/fault-model.ts';
 /**
  * Builders for fault plans: `fault`, `at`, `every`, `during`, `sequence`, `parallel`, `mix` and `swarm`.
  *
@@ -35,33 +28,16 @@ export type {
   Capability,
   FaultSpec,
 } from '../harness/core/faults/faults.ts';
-export type { FaultExclusion, FaultModel, MatrixFault } from '../harness/core/matrix/fault-model.ts';
 export {
   defineChecker,
-  defineFlaw,
   defineNemesis,
-  definePattern,
-  defineSignal,
-  defineTarget,
   defineWorkload,
   milliseconds,
   promisedClient,
   seconds,
 } from '../harness/core/model/define.ts';
-export type {
-  FaultCoverage,
-  FaultPair,
-  RunId,
-} from '../harness/core/model/finding.ts';
-export type {
-  ContainerInput,
-  FaultPlanInput,
-  FlawInput,
-  PatternInput,
-  ScenarioInput,
-  SpanInput,
-  TargetInput,
-} from '../harness/core/model/inputs.ts';
+export type { RunId } from '../harness/core/model/finding.ts';
+export type { ContainerInput, FaultPlanInput, ScenarioInput, SpanInput } from '../harness/core/model/inputs.ts';
 export type { ServiceProgram } from '../harness/core/model/stack/service-program.ts';
 export type { AnsweredRequest, StubEffect, StubLog, StubRequest } from '../harness/core/model/stack/stub.ts';
 export type {
@@ -70,23 +46,18 @@ export type {
   ClientFactory,
   Connection,
   Control,
-  /** One kind of failure, with the flaws that cause it and the scenarios that expose it. */
-  FailurePattern,
   FaultPlan,
   FaultRule,
-  Flaw,
   /** A command that succeeds once a container is ready. */
   HealthCheck,
   ImageRecipe,
   /** A host path or a named volume to mount in a container. */
   Mount,
   Scenario,
-  Signal,
   Span,
   System,
   /** The settings of one container. */
   SystemContainer,
-  Target,
   Workload,
   WorkloadPlan,
 } from '../harness/core/model/target.ts';
@@ -191,6 +162,17 @@ export type {
   ClientProgramOptions,
 } from '../harness/worlds/process/client-program.ts';
 export { nemeses, workloads } from '../targets/built-ins.ts';
+export type { FlawInput, PatternInput, TargetInput } from '../targets/catalogue/define.ts';
+export { defineFlaw, definePattern, defineSignal, defineTarget } from '../targets/catalogue/define.ts';
+export type { KnownFailure } from '../targets/catalogue/definitions.ts';
+export type { FailurePattern, Flaw, Signal, Target } from '../targets/catalogue/flaws.ts';
+export type {
+  FaultCoverage,
+  FaultPair,
+  Finding,
+  RunResult,
+  SuiteResult,
+} from '../targets/catalogue/results.ts';
 export { sqlTransactions } from '../targets/systems/sql/client.ts';
 export type { SqlTransactionOptions } from '../targets/systems/sql/options.ts';
 export { batch } from '../workloads/contracts/batch/contract.ts';

@@ -1,7 +1,6 @@
 /** Public functions that convert durations from text to numbers and then call the harness. */
 
 import { defineService as createService } from '../harness/assembly/define-service.ts';
-import type { RunResult } from '../harness/core/codec/stored.ts';
 import {
   type Containers,
   type FaultPlanInput,
@@ -11,11 +10,8 @@ import {
   resolveScenario,
   type ScenarioInput,
 } from '../harness/core/model/inputs.ts';
-import type { Flaw } from '../harness/core/model/pattern.ts';
-import type { ClientFactory, Target } from '../harness/core/model/target.ts';
-import type { History } from '../harness/core/model/types.ts';
+import type { ClientFactory } from '../harness/core/model/target.ts';
 import type { Checker } from '../harness/core/model/verdict.ts';
-import { testOf } from '../harness/core/test/test.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { resolveMillis, type WithDurationText } from '../harness/core/util/duration.ts';
 import { runOnce as run, type RunConfig as TestRunConfig } from '../harness/run/run.ts';
@@ -31,6 +27,9 @@ import {
   clientProgram as createClientProgram,
 } from '../harness/worlds/process/client-program.ts';
 import { checkers as builtInCheckers } from '../targets/built-ins.ts';
+import type { Flaw, Target } from '../targets/catalogue/flaws.ts';
+import type { FullRunResult } from '../targets/catalogue/results.ts';
+import { testOf } from '../targets/catalogue/tests.ts';
 import { createChecker } from '../targets/public-checkers.ts';
 import { keptValues } from '../workloads/contracts/parts/workload/kept-values.ts';
 import { workloadPattern } from '../workloads/contracts/parts/workload/pattern.ts';
@@ -112,21 +111,23 @@ export function clientProgram(
   });
 }
 
-type FullRunResult = RunResult & { readonly history: History; readonly interrupted: boolean };
-
 /** The argument of `runOnce`. */
 export interface RunConfig extends Omit<TestRunConfig, 'test'> {
   /** The flaw that the scenario and the signal belong to. The variant `flawed` turns on its sabotage. */
   readonly flaw?: Flaw;
+  /** Which variant of the flaw `settings` describes. Default: `fixed`. */
+  readonly variant?: 'flawed' | 'fixed';
 }
 
 /** Runs one scenario on one seed, and returns its history and verdicts. */
 export async function runOnce({
   flaw,
+  variant,
   scenario,
   ...config
 }: Replace<RunConfig, { scenario: ScenarioInput }>): Promise<FullRunResult> {
-  return run({ ...config, scenario: resolveScenario(scenario), ...(flaw && { test: testOf(flaw, config.variant) }) });
+  const test = flaw && testOf(flaw, variant === 'flawed' ? 'buggy' : 'fixed');
+  return run({ ...config, scenario: resolveScenario(scenario), ...defined({ test }) });
 }
 
 type AcceptingText<Create> = Create extends (...args: infer Args) => infer Result

@@ -6,14 +6,19 @@
  *
  * Seeds are consecutive, so results are reproducible. After Ctrl-C, it prints the `--from` value with which to resume.
  */
+
 import { parseArgs } from 'node:util';
 import Table from 'cli-table3';
+import { createPool, defaultWorkers } from '../controller/suite/workers/pool.ts';
 import { formatCount } from '../harness/core/measure/format.ts';
-import type { RunResult } from '../harness/core/model/finding.ts';
 import { seedText } from '../harness/core/util/random.ts';
-import { addMarks } from '../harness/suite/search/coverage.ts';
-import { createPool, defaultWorkers, type Pool } from '../harness/suite/workers/pool.ts';
-import type { SearchResult, VerifyResult } from '../harness/suite/workers/task.ts';
+import type { TestNames } from '../harness/run/registry.ts';
+import { observedIn } from '../targets/catalogue/observed.ts';
+import { classify } from '../targets/catalogue/pairs/searched.ts';
+import type { RunResult, Searched } from '../targets/catalogue/results.ts';
+import { addMarks } from '../targets/catalogue/simulated/marks.ts';
+import type { Pool } from '../targets/catalogue/tasks.ts';
+import { type Test, testOf } from '../targets/catalogue/tests.ts';
 import * as registry from './shared/consensus-registry.ts';
 
 const { values } = parseArgs({
@@ -60,15 +65,14 @@ async function driveReference(pool: Pool): Promise<boolean> {
   let marks: Readonly<Record<string, number>> = {};
   let [next, done, operations, faults, shown] = [from, 0, 0, 0, began];
 
-  const take = (workload: string, result: VerifyResult): void => {
-    done += result.tried;
-    operations += result.operations;
-    faults += result.faults;
-    marks = addMarks(marks, result.marks);
-    for (const run of result.failed) failures.push(`FAIL          ${workload} ${seedText(run.seed)}: ${because(run)}`);
-    for (const run of result.inconclusive) {
-      inconclusive.add(`${workload} ${seedText(run.seed)}: ${run.doubts[0] ?? because(run)}`);
-    }
+  const take = (workload: string, run: RunResult): void => {
+    done++;
+    operations += run.operations;
+    faults += run.faults;
+    marks = addMarks(marks, observedIn(run).marks);
+    const name = `${workload} ${seedText(run.seed)}`;
+    if (run.valid === 'invalid') failures.push(`FAIL          ${name}: ${because(run)}`);
+    if (run.valid === 'unknown') inconclusive.add(`${name}: ${run.doubts[0] ?? because(run)}`);
   };
   const pull = async (): Promise<void> => {
     while (next < seeds && !stop.signal.aborted) {
@@ -78,7 +82,7 @@ async function driveReference(pool: Pool): Promise<boolean> {
       const batch = Array.from({ length: next - first }, (_, index) => first + index);
       for (const [turn, { name }] of stressPattern.controls.entries()) {
         const own = batch.filter((seed) => seed % stressPattern.controls.length === turn);
-        if (own.length > 0) take(name, await verify(pool, name, own));
+        for (const run of await play(pool, { pattern: stressPattern.id, test: name }, own)) take(name, run);
       }
       batches.delete(first);
       if (performance.now() - shown < 10_000) continue;
@@ -101,17 +105,15 @@ async function driveReference(pool: Pool): Promise<boolean> {
   return failures.length === 0;
 }
 
-async function verify(pool: Pool, flaw: string, own: readonly number[]): Promise<VerifyResult> {
-  const base = {
-    target: targets.consensus.name,
-    pattern: stressPattern.id,
-    test: flaw,
-    variant: 'fixed',
-    overrides: {},
-  } as const;
-  const result = await pool.run({ kind: 'verify', ...base, seeds: own });
-  if (result.kind !== 'verify') throw new Error(`seeds ${own[0]}…: ${JSON.stringify(result)}`);
-  return result;
+async function play(
+  pool: Pool,
+  names: Omit<TestNames, 'target'>,
+  own: readonly number[],
+): Promise<readonly RunResult[]> {
+  const runs = own.map((seed) => ({ seed }));
+  const result = await pool.run({ kind: 'batch', target: targets.consensus.name, ...names, overrides: {}, runs });
+  if (result.kind !== 'batch') throw new Error(`${names.test}, seeds ${own[0]}…: ${JSON.stringify(result)}`);
+  return result.runs;
 }
 
 async function findFlaws(pool: Pool): Promise<boolean> {
@@ -122,27 +124,31 @@ async function findFlaws(pool: Pool): Promise<boolean> {
   });
   let all = true;
   for (const pattern of targets.consensus.patterns) {
-    for (const { name } of pattern.flaws) {
+    for (const flaw of pattern.flaws ?? []) {
       if (stop.signal.aborted) return false;
       const began = performance.now();
-      const { tried, found } = await search(pool, pattern.id, name);
+      const { tried, found } = await search(pool, pattern.id, testOf(flaw, 'buggy'));
       all &&= found !== undefined;
       const needed = found === undefined ? `not in ${tried}` : String(tried);
-      table.push([name, needed, ((performance.now() - began) / 1000).toFixed(2), found?.anomalies.join(', ') ?? '']);
+      table.push([
+        flaw.name,
+        needed,
+        ((performance.now() - began) / 1000).toFixed(2),
+        found?.anomalies.join(', ') ?? '',
+      ]);
     }
   }
   console.log(table.toString());
   return all;
 }
 
-async function search(pool: Pool, pattern: string, flaw: string): Promise<Pick<SearchResult, 'tried' | 'found'>> {
-  const base = { target: targets.consensus.name, pattern, test: flaw, variant: 'flawed', overrides: {} } as const;
+async function search(pool: Pool, pattern: string, test: Test): Promise<Pick<Searched, 'tried' | 'found'>> {
   const size = 20;
   for (let first = 0; first < tries && !stop.signal.aborted; first += size) {
     const own = Array.from({ length: Math.min(size, tries - first) }, (_, index) => first + index);
-    const result = await pool.run({ kind: 'search', ...base, seeds: own });
-    if (result.kind !== 'search') throw new Error(`${flaw}, seeds ${first}…: ${JSON.stringify(result)}`);
-    if (result.found !== undefined) return { tried: first + result.tried, found: result.found };
+    const runs = await play(pool, { pattern, test: test.name, label: 'buggy' }, own);
+    const found = runs.find((run) => classify(run, test) === 'found');
+    if (found !== undefined) return { tried: first + runs.length, found };
   }
   return { tried: tries };
 }

@@ -5,7 +5,7 @@
  *   npm run bench -- contracts [mechanism ...] [--seeds 5] [--stretch 3] [--no-hooks] [--flaw NAME] [--scenario NAME] [--verbose]
  */
 import { parseArgs } from 'node:util';
-import type { Target } from '../harness/core/model/target.ts';
+import type { Target } from '../targets/catalogue/flaws.ts';
 import { targets } from '../targets/catalogue.ts';
 import { contracts } from '../workloads/contracts/index.ts';
 import { type Attempt, adapterOf, detect, flawsOf, type ScenarioResult } from './contracts/detect.ts';

@@ -38,7 +38,7 @@ await provideImages(['node:lts-slim'], console.log);
 const { project } = install(readCases().find(({ name }) => name === 'control-bbolt') as Case, 'fixed');
 const words = [program, 'run', 'service/crash-states', '--seed', '1', '--json'];
 const result: SuiteResult = JSON.parse(execFileSync(process.execPath, words, { cwd: project, encoding: 'utf8' }));
-const points = result.findings.flatMap(({ flaws }) => flaws).flatMap(({ sweep }) => sweep?.points ?? []);
+const points = result.findings.flatMap(({ tests }) => tests).flatMap(({ sweep }) => sweep?.points ?? []);
 const crashes = points.filter(({ fault }) => fault !== 'disk-full');
 const states = sumBy(crashes, (point) => point.states?.tried ?? 0);
 const seconds = sumBy(crashes, ({ milliseconds = 0 }) => milliseconds / 1000);

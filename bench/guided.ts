@@ -9,12 +9,15 @@
 
 import { parseArgs } from 'node:util';
 import Table from 'cli-table3';
-import { sumBy } from 'es-toolkit';
+import { range, sumBy } from 'es-toolkit';
+import { createPool, defaultWorkers } from '../controller/suite/workers/pool.ts';
+import { expects } from '../harness/core/test/test.ts';
+import { defined } from '../harness/core/util/defined.ts';
+import { namesOf } from '../harness/run/registry.ts';
 import { type Overrides, scenarioOf, seedOf } from '../harness/run/run-config.ts';
-import { createMutator } from '../harness/suite/search/corpus.ts';
-import { createPool, defaultWorkers } from '../harness/suite/workers/pool.ts';
-import type { Task, TaskResult } from '../harness/suite/workers/task.ts';
 import { presets } from '../nemeses/presets.ts';
+import { createMutator } from '../targets/catalogue/simulated/corpus.ts';
+import { testOf, type VariantName } from '../targets/catalogue/tests.ts';
 import * as registry from './shared/consensus-registry.ts';
 
 const { values } = parseArgs({
@@ -57,11 +60,11 @@ try {
     style: { head: [], border: [] },
   });
   for (const pattern of target.patterns) {
-    for (const { name } of pattern.flaws) {
+    for (const { name } of pattern.flaws ?? []) {
       if (values.flaw !== undefined && values.flaw !== name) continue;
       const cells = [
-        ...cellsOf(await searchAll('search', name, false)),
-        ...cellsOf(await searchAll('search', name, true)),
+        ...cellsOf(await searchAll('buggy', name, false)),
+        ...cellsOf(await searchAll('buggy', name, true)),
       ];
       table.push([name, ...cells]);
       console.error(` … ${name}: ${cells.join('  ')}`);
@@ -71,7 +74,7 @@ try {
   console.log(table.toString());
   if (values.flaw === undefined) {
     const flaw = 'commit-old-term';
-    const [random, guided] = [await searchAll('verify', flaw, false), await searchAll('verify', flaw, true)];
+    const [random, guided] = [await searchAll('fixed', flaw, false), await searchAll('fixed', flaw, true)];
     const mean = (all: readonly Searched[]): string => (sumBy(all, ({ paths }) => paths) / all.length).toFixed(1);
     console.log(`paths covered by the reference after ${tries} runs: ${mean(random)} random, ${mean(guided)} guided`);
   }
@@ -86,43 +89,36 @@ function cellsOf(all: readonly Searched[]): string[] {
 }
 
 /** Runs all searches in parallel. Their seeds are fixed, so the results are reproducible. */
-async function searchAll(kind: 'search' | 'verify', flaw: string, guided: boolean): Promise<Searched[]> {
+async function searchAll(variant: VariantName, flaw: string, guided: boolean): Promise<Searched[]> {
   return Promise.all(
-    Array.from({ length: searches }, (_, index) => search(kind, flaw, guided, seedStride * (index + 1))),
+    Array.from({ length: searches }, (_, index) => search(variant, flaw, guided, seedStride * (index + 1))),
   );
 }
 
-async function search(kind: 'search' | 'verify', name: string, guided: boolean, baseSeed: number): Promise<Searched> {
-  const pattern = target.patterns.find((entry) => entry.flaws.some((flaw) => flaw.name === name));
-  const flaw = pattern?.flaws.find((entry) => entry.name === name);
+async function search(variant: VariantName, name: string, guided: boolean, baseSeed: number): Promise<Searched> {
+  const pattern = target.patterns.find((entry) => entry.flaws?.some((flaw) => flaw.name === name));
+  const flaw = pattern?.flaws?.find((entry) => entry.name === name);
   if (pattern === undefined || flaw === undefined) throw new Error(`consensus has no flaw ${name}`);
   const mutator = createMutator(baseSeed, scenarioOf(flaw, 'sim', overrides));
+  const test = testOf(flaw, variant);
   const paths = new Set<number>();
   for (let first = 0; first < tries; ) {
     const end = Math.min(tries, mutator.endOf(first));
-    const runs = Array.from({ length: end - first }, (_, index) => first + index);
-    const mutated = runs.flatMap((run) => {
-      const schedule = guided ? mutator.scheduleOf(run) : undefined;
-      return schedule === undefined ? [] : [[seedOf(baseSeed, run), schedule] as const];
-    });
-    const task: Task = {
-      kind,
-      target: target.name,
-      pattern: pattern.id,
-      test: name,
-      variant: kind === 'search' ? 'flawed' : 'fixed',
+    const runs = range(first, end).map((run) => ({
+      seed: seedOf(baseSeed, run),
+      ...defined({ schedule: guided ? mutator.scheduleOf(run) : undefined }),
+    }));
+    const result = await pool.run({
+      kind: 'batch',
+      ...namesOf({ target, pattern, test }),
       overrides,
-      seeds: runs.map((run) => seedOf(baseSeed, run)),
-      schedules: Object.fromEntries(mutated),
-    };
-    const result: TaskResult = await pool.run(task);
-    if (result.kind !== 'search' && result.kind !== 'verify') throw new Error(`${name}: ${JSON.stringify(result)}`);
+      runs,
+      withPaths: true,
+    });
+    if (result.kind !== 'batch') throw new Error(`${name}: ${JSON.stringify(result)}`);
     for (const path of result.paths?.flat() ?? []) paths.add(path);
-    // Under a generic fault plan, a flaw may be detected without its alert firing.
-    const failing = result.kind === 'search' ? [result.found, result.silent].flatMap((run) => run?.seed ?? []) : [];
-    if (failing.length > 0) {
-      return { runs: Math.min(...failing) - baseSeed + 1, found: true, paths: paths.size };
-    }
+    const failing = result.runs.find(({ anomalies }) => anomalies.some((anomaly) => expects(test, anomaly)));
+    if (failing !== undefined) return { runs: failing.seed - baseSeed + 1, found: true, paths: paths.size };
     if (guided) mutator.learn(first, result.paths ?? []);
     first = end;
   }

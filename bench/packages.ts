@@ -6,9 +6,9 @@
 
 import { selectPatterns } from '../controller/lookup.ts';
 import { registryOf } from '../controller/registry.ts';
-import { testsOf, variantsOf } from '../harness/core/test/test.ts';
 import { runOnce } from '../harness/run/run.ts';
 import { runConfigOf } from '../harness/run/run-config.ts';
+import { testsOf, variantsOf } from '../targets/catalogue/tests.ts';
 
 const [count = '100', ...filters] = process.argv.slice(2);
 const seeds = Array.from({ length: Number(count) }, (_, index) => index + 1);

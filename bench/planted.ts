@@ -76,7 +76,7 @@ async function measure(name: string, seed: string): Promise<boolean> {
   if (name === 'control')
     return reportProblem(`control: FAILED, ${describeFailure(failure)}; ${describeSearch(search)}`, log);
 
-  const history = String((failure.shrunk ?? failure).run.toldBy);
+  const history = String((failure.shrunk ?? failure).run.replayFile);
   const control = await runCommand({
     project,
     name: 'control',

@@ -10,12 +10,12 @@
 
 import { parseArgs } from 'node:util';
 import { percent } from '../harness/core/measure/format.ts';
-import type { Target } from '../harness/core/model/target.ts';
-import { testsOf } from '../harness/core/test/test.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { runOnce } from '../harness/run/run.ts';
 import { runConfigOf } from '../harness/run/run-config.ts';
 import { presets } from '../nemeses/presets.ts';
+import type { Target } from '../targets/catalogue/flaws.ts';
+import { testsOf } from '../targets/catalogue/tests.ts';
 import { nemeses, targets, workloads } from '../targets/catalogue.ts';
 
 const { values, positionals } = parseArgs({

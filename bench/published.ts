@@ -144,23 +144,23 @@ function runRelease(one: Case, release: Release, seed: string): Result {
   const { findings, milliseconds, interrupted }: SuiteResult = JSON.parse(readFileSync(file, 'utf8'));
   if (interrupted) throw new Error('The run was interrupted.');
 
-  const scenarios = findings.flatMap(({ flaws }) => flaws);
+  const scenarios = findings.flatMap(({ tests }) => tests);
   const hasError = scenarios.some(({ outcome }) => outcome === 'ERROR');
   if (hasError) reportError('ERROR');
   if (release === 'fixed') inconclusive += scenarios.filter(({ outcome }) => outcome === 'INCONCLUSIVE').length;
   const failures = scenarios
     .filter(({ outcome }) => outcome === 'FAIL')
-    .flatMap(({ flaw, fixed, search }) => {
+    .flatMap(({ test, shown, search }) => {
       // With --keep-going, the run that is shown has only the first failure.
-      const runs = search?.failures.map(({ run }) => run) ?? [fixed];
-      return [...new Set(runs.flatMap(anomaliesOf))].map((anomaly) => `${flaw.name}:${anomaly}`);
+      const runs = search?.failures.map(({ run }) => run) ?? [shown];
+      return [...new Set(runs.flatMap(anomaliesOf))].map((anomaly) => `${test.name}:${anomaly}`);
     });
   const undecided = scenarios
     .filter(({ outcome }) => outcome !== 'FAIL' && outcome !== 'PASS')
-    .map(({ flaw, outcome }) => `${flaw.name} ${outcome}`);
+    .map(({ test, outcome }) => `${test.name} ${outcome}`);
   const passed = `${scenarios.filter(({ outcome }) => outcome === 'PASS').length} passed`;
-  const runs = scenarios.flatMap(({ flaw, fixed }) =>
-    fixed === undefined ? [] : { scenario: flaw.name, verdicts: fixed.verdicts },
+  const runs = scenarios.flatMap(({ test, shown }) =>
+    shown === undefined ? [] : { scenario: test.name, verdicts: shown.verdicts },
   );
   const wouldFail = values['settings-only'] ? proposedIn(runs).filter(({ isKept }) => !isKept) : [];
   const label = `${run}, ${Math.round(milliseconds / 1000)} s`;
@@ -184,7 +184,7 @@ function flagsFor({ PATTERN }: Case): string[] {
 }
 
 /** A finding's ID follows its anomaly, so that one known cause does not hide another with the same symptom. */
-function anomaliesOf(run: SuiteResult['findings'][number]['flaws'][number]['fixed']): string[] {
+function anomaliesOf(run: SuiteResult['findings'][number]['tests'][number]['shown']): string[] {
   if (run === undefined) return ['failed'];
   const all = run.verdicts.flatMap(({ anomalies }) => anomalies);
   return run.anomalies.flatMap((anomaly) => {

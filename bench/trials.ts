@@ -15,12 +15,12 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { sumBy } from 'es-toolkit';
+import type { WorkerMessage } from '../controller/suite/workers/worker.ts';
 import type { ProgramHits } from '../harness/core/model/world.ts';
 import { assert } from '../harness/core/util/errors.ts';
-import { noEffort } from '../harness/suite/trials/budget.ts';
-import type { Task, TaskResult } from '../harness/suite/workers/task.ts';
-import { startThread } from '../harness/suite/workers/thread.ts';
-import type { WorkerMessage } from '../harness/suite/workers/worker.ts';
+import { noEffort } from '../harness/loop/search/cost.ts';
+import type { Task, TaskResult } from '../harness/loop/workers/task.ts';
+import { startThread } from '../harness/loop/workers/thread.ts';
 import { createActivity } from '../harness/worlds/sim/activity.ts';
 import { root } from '../test/testing/program.ts';
 import { build, type Library, libraries } from './planted/build.ts';
@@ -74,7 +74,7 @@ function performerIn(checkout: string): (seed: number, known?: readonly ProgramH
   const urlOf = (path: string): URL => pathToFileURL(join(checkout, 'dist', path));
   const registry = `${urlOf('controller/registry.js')}?${new URLSearchParams({ config, builtIn: 'false' })}`;
   const data = { registry, activity: createActivity() };
-  const worker = startThread(urlOf('harness/suite/workers/worker.js'), data, { maxYoungGenerationSizeMb: 128 });
+  const worker = startThread(urlOf('controller/suite/workers/worker.js'), data, { maxYoungGenerationSizeMb: 128 });
   const { target } = values;
   return async (seed, known) => {
     const names = { target, pattern: `${target}/generated`, test: 'generated', variant: 'fixed' } as const;

@@ -5,8 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { pipelineOf, shardOf } from '../controller/options/ci-options.ts';
-import { encodeSuite } from '../harness/core/codec/results.ts';
-import { readSuite } from '../harness/histories/store.ts';
+import { readSuite } from '../targets/catalogue/read-suite.ts';
 import { runCli } from './testing/run-cli.ts';
 import { forgetfulConfig, tinyConfig } from './testing/tiny-config.ts';
 
@@ -17,10 +16,8 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const writeConfig = (more?: string): void => writeFileSync(join(folder, 'pitchpole.config.ts'), tinyConfig(more));
-const statuses = (run: string) =>
-  encodeSuite(readSuite(join(folder, run), 'findings')).findings.map(
-    ({ pattern, status }) => `${pattern.id} ${status}`,
-  );
+const outcomes = (run: string) =>
+  readSuite(join(folder, run), 'findings').findings.map(({ pattern, outcome }) => `${pattern.id} ${outcome}`);
 
 test('three shards merge into the whole suite, and a missing shard is reported', async () => {
   writeConfig();
@@ -30,7 +27,7 @@ test('three shards merge into the whole suite, and a missing shard is reported',
   }
   const merged = await runCli(folder, ['merge', 'parts', '--results', 'merged']);
   expect(merged).toMatchObject({ code: 1, err: '' });
-  expect(statuses('merged')).toEqual(statuses('whole'));
+  expect(outcomes('merged')).toEqual(outcomes('whole'));
   expect(readdirSync(join(folder, 'merged')).sort()).toEqual(readdirSync(join(folder, 'whole')).sort());
 
   mkdirSync(join(folder, 'left'));

@@ -4,8 +4,8 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writ
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { readSuite } from '../harness/histories/store.ts';
 import { junitText } from '../reports/junit.ts';
+import { readSuite } from '../targets/catalogue/read-suite.ts';
 import { runCli } from './testing/run-cli.ts';
 
 // The folder name has spaces and a quote, which the printed commands must escape.
@@ -92,13 +92,13 @@ it('the replay command of a run works in another checkout, with all its override
   const { out } = await type([...run, '--json']);
   const { id, findings } = JSON.parse(out) as {
     id: string;
-    findings: { replay: string; flaws: { flawed: { file: string } }[] }[];
+    findings: { replay: string; tests: { buggy: { shown: { file: string } } }[] }[];
   };
   const replay = findings[0]?.replay ?? '';
   expect(replay).toContain('--config');
 
   const again = await paste(`${replay} --json`);
-  const file = join(folder, 'results', id, findings[0]?.flaws[0]?.flawed.file ?? '');
+  const file = join(folder, 'results', id, findings[0]?.tests[0]?.buggy.shown.file ?? '');
   const header = (path: string) => {
     const { schedule, changed, seed } = JSON.parse(readFileSync(path, 'utf8').split('\n')[0] as string);
     return { schedule, changed, seed };

@@ -157,12 +157,12 @@ describe('the command line', () => {
 
   it('crash reports the failing operations, with a command that replays one', async () => {
     const { code, out } = await type('crash consensus/unsynced-log --duration 1500ms --points 9 -j 0 --json');
-    const { twins } = JSON.parse(out) as {
-      twins: { twin: string; convicted: number; groups: { operation: string; first: { replay: string } }[] }[];
+    const { variants } = JSON.parse(out) as {
+      variants: { variant: string; failed: number; groups: { operation: string; first: { replay: string } }[] }[];
     };
-    const [fixed, flawed] = twins;
-    expect([code, fixed?.twin, fixed?.convicted, flawed?.twin]).toEqual([0, 'fixed', 0, 'flawed']);
-    const group = flawed?.groups.find(({ operation }) => operation === 'append log-*');
+    const [fixed, buggy] = variants;
+    expect([code, fixed?.variant, fixed?.failed, buggy?.variant]).toEqual([0, 'fixed', 0, 'buggy']);
+    const group = buggy?.groups.find(({ operation }) => operation === 'append log-*');
     const [words = '', faultPlan = ''] = group?.first.replay.split("'") ?? [];
     const again = await type([...words.trim().split(' ').slice(2), faultPlan]);
     expect(again.out).toMatch(/^invalid: .*(lost-write|forgotten-entry)/m);

@@ -1,20 +1,21 @@
-/** Regenerates the histories that a large suite omitted (`harness/histories/compact.ts`). */
+/** Regenerates the histories that a large suite omitted (`controller/results/compact.ts`). */
 
 import { lstatSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import type { Context } from '../controller/context.ts';
 import { openProject } from '../controller/lookup.ts';
+import { digestOf, readOmitted, suffixes } from '../controller/results/compact.ts';
 import { overwrite } from '../controller/screen.ts';
-import type { Finding, RunResult, SuiteResult } from '../harness/core/model/finding.ts';
 import type { History } from '../harness/core/model/types.ts';
-import { mapRuns } from '../harness/core/test/map-runs.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { errorMessage, HarnessError } from '../harness/core/util/errors.ts';
-import { digestOf, readOmitted, suffixes } from '../harness/histories/compact.ts';
 import { addToManifest } from '../harness/histories/retention.ts';
-import type { Registry } from '../harness/run/registry.ts';
-import { originOf, type ReplayOptions, replay } from '../harness/run/replay.ts';
+import { type ReplayOptions, replay } from '../harness/run/replay.ts';
+import type { Registry } from '../targets/catalogue/find-test.ts';
+import { originOf } from '../targets/catalogue/find-test.ts';
+import { mapRuns } from '../targets/catalogue/map-runs.ts';
+import type { Finding, RunResult, SuiteResult } from '../targets/catalogue/results.ts';
 
 /** @throws HarnessError (`bad-input`) if another release made the run, or if the seed now gives a different one. */
 async function regenerate(

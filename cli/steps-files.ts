@@ -1,8 +1,9 @@
 /** `pitchpole run` with steps files: plays each on fresh clusters, with one seed after another. */
+
 import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import type { Context } from '../controller/context.ts';
 import { findPattern, openProject, type Project, withNodes } from '../controller/lookup.ts';
-import { resolveSettings } from '../controller/options/options.ts';
+import { resolveSettings, settingsNotFor } from '../controller/options/options.ts';
 import { refuseUnknownSettings } from '../controller/options/set.ts';
 import { type Flags, runSelection } from '../controller/running/run.ts';
 import { inChosenWorld } from '../controller/running/simulated-services.ts';
@@ -15,22 +16,7 @@ import { refuseWorld } from './replay/refusals.ts';
 
 const defaultSeeds = { sim: 20, docker: 3, process: 3 };
 
-/** Flags that choose tests or their steps, which the file does, and those of a search. */
-const refused = [
-  'search',
-  'shrinkFor',
-  'variant',
-  'budget',
-  'duration',
-  'grep',
-  'scenario',
-  'lastFailed',
-  'list',
-  'shard',
-  'nights',
-  'resume',
-  'showConfig',
-];
+const refused = [...settingsNotFor('steps-file'), 'resume', 'showConfig'];
 /** Each file has results of its own. */
 const forOneFile = ['json', 'results'];
 

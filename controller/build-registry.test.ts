@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { checkers as generalCheckers } from '../checkers/index.ts';
-import type { Target } from '../harness/core/model/target.ts';
-import { notebook } from '../harness/run/notebook.fixture.ts';
 import { nemeses, workloads } from '../targets/built-ins.ts';
+import type { Target } from '../targets/catalogue/flaws.ts';
+import { notebook } from '../targets/catalogue/notebook.fixture.ts';
 import { buildRegistry } from './build-registry.ts';
 
 const target = (name: string, fields: Partial<Target> = {}): Target => ({ ...notebook, name, ...fields });

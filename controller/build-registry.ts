@@ -1,12 +1,12 @@
 /** Combines the definitions of the config file with the built-in ones. */
 
-import type { Definitions } from '../harness/config.ts';
-import { validateFaultModel } from '../harness/core/matrix/fault-model.ts';
-import { resolveTarget } from '../harness/core/model/inputs.ts';
-import type { Target } from '../harness/core/model/target.ts';
+import { validateFaultModel } from '../harness/core/faults/fault-model.ts';
 import type { Checker } from '../harness/core/model/verdict.ts';
-import type { Registry as RunRegistry } from '../harness/run/registry.ts';
 import { combine, indexByName, type Owner } from '../targets/built-ins.ts';
+import { resolveTarget } from '../targets/catalogue/define.ts';
+import type { Definitions } from '../targets/catalogue/definitions.ts';
+import type { Registry as RunRegistry } from '../targets/catalogue/find-test.ts';
+import type { Target } from '../targets/catalogue/flaws.ts';
 import { extensions } from '../targets/extensions.ts';
 
 /** Everything that can be named on the command line. */

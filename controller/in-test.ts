@@ -1,6 +1,5 @@
 /** The implementation of `holds` from `pitchpole/test`: runs tests in this process, and turns their result into an error. */
 
-import type { SuiteResult } from '../harness/core/model/finding.ts';
 import { hasUnacceptedDoubt, leftOutBy } from '../harness/core/test/concerns.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { HarnessError, messageWithHint } from '../harness/core/util/errors.ts';
@@ -8,6 +7,7 @@ import { entriesOf } from '../reports/entries.ts';
 import { pageOf } from '../reports/model.ts';
 import { linesBesideKnown, partialText, untestedServices } from '../reports/partial.ts';
 import type { Reporter, Screen } from '../reports/reporter.ts';
+import type { SuiteResult } from '../targets/catalogue/results.ts';
 import type { Context } from './context.ts';
 import { withOffline } from './options/offline.ts';
 import { flagNames } from './options/options.ts';

@@ -1,13 +1,12 @@
 /** Loads the project (the config file and the registry), and finds targets, patterns and tests in it by name. */
 
-import { lineageOf } from '../harness/core/codec/header.ts';
-import { patternsOf } from '../harness/core/matrix/fault-matrix.ts';
 import { visible } from '../harness/core/measure/format.ts';
-import type { FailurePattern, Target } from '../harness/core/model/target.ts';
 import type { HistoryHeader } from '../harness/core/model/types.ts';
-import { type Test, testsOf } from '../harness/core/test/test.ts';
 import { HarnessError } from '../harness/core/util/errors.ts';
-import { allTestsOf } from '../harness/run/registry.ts';
+import { allTestsOf } from '../targets/catalogue/find-test.ts';
+import type { FailurePattern, Target } from '../targets/catalogue/flaws.ts';
+import { patternsOf } from '../targets/catalogue/matrix/fault-matrix.ts';
+import { type Test, testsOf } from '../targets/catalogue/tests.ts';
 import { buildRegistry, loadBuiltInTargets, type Registry, registryUrl } from './build-registry.ts';
 import type { Context } from './context.ts';
 import { findConfig, loadConfig } from './options/config.ts';
@@ -177,7 +176,7 @@ export function testNamed({ pattern }: SelectedPattern, name: string | undefined
 
 /** @throws HarnessError if `--scenario` contradicts the history that is to be repeated */
 export function refuseOtherScenario(header: HistoryHeader, scenario: string | undefined): void {
-  const { test } = lineageOf(header);
+  const { test } = header;
   if (scenario === undefined || scenario === test) return;
   throw new HarnessError({
     code: 'bad-usage',

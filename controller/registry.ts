@@ -3,7 +3,7 @@
  * module's URL (`registry.js?config=…`), and each thread that imports the URL builds the same registry.
  * Import only types from here: the build would move a shared module into a chunk, whose URL has no query.
  */
-import type { Definitions } from '../harness/config.ts';
+import type { Definitions } from '../targets/catalogue/definitions.ts';
 import { buildRegistry, loadBuiltInTargets, type Registry } from './build-registry.ts';
 
 export { type Registry, registryUrl } from './build-registry.ts';

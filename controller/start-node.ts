@@ -1,6 +1,7 @@
 /** Runs inside a node's container, and starts the target that the container's settings name. */
-import type { Target } from '../harness/core/model/target.ts';
+
 import { readSettings, runNode } from '../harness/worlds/docker/entry.ts';
+import type { Target } from '../targets/catalogue/flaws.ts';
 
 export function startNode(targets: Readonly<Record<string, Target>>): void {
   const settings = readSettings();

@@ -1,6 +1,6 @@
-// Which folder may import which. `node lint/layers.mjs` turns this table into Biome overrides and into the table in the
-// architecture guide; `test/package/layers.test.ts` fails if either is stale.
-import { readFileSync, writeFileSync } from 'node:fs';
+// Which folder may import which. `node lint/layers.mjs` turns this table into Biome overrides.
+// `test/package/layers.test.ts` fails if they are stale.
+import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 /** No folder imports a later one, not even for types, so no cycle can cross them. Biome itself forbids cycles at run time. */
@@ -9,8 +9,8 @@ export const topFolders = [
   'checkers',
   'nemeses',
   'workloads',
-  'reports',
   'targets',
+  'reports',
   'controller',
   'api',
   'cli',
@@ -71,7 +71,7 @@ const layers = [
   { files: ['harness/crash-states'], folders: ['core', 'service', 'applications', 'points'] },
   { files: ['harness/assembly', 'harness/*.ts'], folders: ['core', 'service', ...applications, 'crash-states'] },
   { files: ['harness/run'], folders: ['core', 'sim', 'docker'] },
-  { files: ['harness/suite', 'harness/mutate'], folders: ['core', 'sim', 'run', 'suite', 'histories'] },
+  { files: ['harness/loop'], folders: ['core', 'sim', 'run', 'histories'] },
   { files: ['harness/configuration'], folders: ['core', 'common', 'run'], packages: ['node:*'] },
   { files: ['checkers'], folders: ['core'], packages: ['pitchpole/*-ts'], seeded: true },
   { files: ['checkers/{porcupine,elle}'], folders: [], packages: [], seeded: false },
@@ -81,23 +81,32 @@ const layers = [
   { files: ['workloads/contracts'], ...contractLayer },
   // A rule judges any history, so it may not know how one was made.
   { files: ['workloads/contracts/*/rules', 'workloads/contracts/*/model.ts'], ...contractLayer, never: ['scenarios'] },
-  { files: ['reports'], folders: ['core'] },
-  { files: ['targets/mechanisms'], folders: ['core'], packages: [], seeded: true },
-  { files: patternFiles, folders: ['core', ...parts, 'programs'], packages: [], seeded: true },
-  { files: ['targets/compositions'], folders: ['core', ...parts, 'mechanisms'], packages: ['yaml'], seeded: true },
+  {
+    files: ['targets/{catalogue,mutate}'],
+    folders: ['core', 'sim', 'run', 'loop', 'histories', 'targets', 'catalogue'],
+  },
+  { files: ['targets/mechanisms'], folders: ['core', 'catalogue'], packages: [], seeded: true },
+  { files: patternFiles, folders: ['core', ...parts, 'catalogue', 'programs'], packages: [], seeded: true },
+  {
+    files: ['targets/compositions'],
+    folders: ['core', ...parts, 'catalogue', 'mechanisms'],
+    packages: ['yaml'],
+    seeded: true,
+  },
   {
     files: ['targets/libraries'],
-    folders: ['core', 'sim', ...parts, 'mechanisms'],
+    folders: ['core', 'sim', ...parts, 'catalogue', 'mechanisms'],
     packages: ['node:*'],
     seeded: true,
   },
   {
     files: ['targets/packages'],
-    folders: ['core', 'service', 'assembly', 'checkers', 'workloads'],
+    folders: ['core', 'service', 'assembly', 'checkers', 'workloads', 'catalogue'],
     packages: ['node:*', 'execa'],
   },
-  { files: ['targets/programs'], folders: ['core', 'checkers'], packages: [] },
-  { files: ['targets/systems'], folders: ['core', 'configuration', 'service', ...parts, 'mechanisms'] },
+  { files: ['targets/programs'], folders: ['core', 'checkers', 'catalogue'], packages: [] },
+  { files: ['targets/systems'], folders: ['core', 'configuration', 'service', ...parts, 'catalogue', 'mechanisms'] },
+  { files: ['reports'], folders: ['core', 'targets', 'catalogue', 'mutate'] },
   { files: ['controller'], except: ['cli', 'api'] },
   { files: ['api'], except: ['cli'] },
 ];
@@ -124,11 +133,20 @@ const harnessFolders = [
   'process',
   'histories',
   'run',
-  'suite',
-  'mutate',
+  'loop',
   'configuration',
 ];
-const catalogueFolders = ['targets', 'mechanisms', 'compositions', 'libraries', 'packages', 'programs', 'systems'];
+const catalogueFolders = [
+  'targets',
+  'catalogue',
+  'mutate',
+  'mechanisms',
+  'compositions',
+  'libraries',
+  'packages',
+  'programs',
+  'systems',
+];
 const allFolders = [...harnessFolders, ...parts, 'reports', ...catalogueFolders, 'controller', 'cli', 'api'];
 
 const realTime = 'Use the simulated clock and timers (Environment, World): real time makes a run unrepeatable.';
@@ -146,25 +164,10 @@ const deniedGlobals = {
 export function biomeOverrides() {
   const defaults = topFolders.slice(0, -1).map((folder) => ({ files: [folder], except: [] }));
   const overrides = [...defaults, ...layers].map((layer) => ({
-    includes: [...layer.files.map(globOf), '!**/*.test.ts', '!**/testing/**'],
+    includes: [...layer.files.map(globOf), '!**/*.{test,fixture}.ts', '!**/testing/**'],
     linter: { rules: { style: rulesOf(layer) } },
   }));
   return `${JSON.stringify({ root: false, overrides })}\n`;
-}
-
-/** The same rules as a Markdown table. */
-export function markdownTable() {
-  const code = (names) => names.map((name) => `\`${name}\``).join(', ') || 'none';
-  const rows = layers.map(({ files, folders, except, never = [], packages, seeded }) =>
-    [
-      code(files),
-      [except ? `all but ${code(except)}` : code(folders), ...never.map((name) => `not \`${name}\``)].join('; '),
-      packages ? code(packages) : 'any',
-      seeded ? 'yes' : 'no',
-    ].join(' | '),
-  );
-  const lines = ['Code in | Folders it may import | Modules it may import | Deterministic', '--- | --- | --- | ---'];
-  return [...lines, ...rows].map((line) => `| ${line} |\n`).join('');
 }
 
 function globOf(path) {
@@ -194,6 +197,4 @@ function rulesOf({ files, folders, except, never = [], packages, seeded }) {
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   writeFileSync(new URL('layers.json', import.meta.url), biomeOverrides());
-  const page = new URL('../docs/architecture.md', import.meta.url);
-  writeFileSync(page, readFileSync(page, 'utf8').replace(/^\| Code in \|.*\n(\|.*\n)+/m, markdownTable));
 }

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { linearizable } from '../checkers/consistency/linearizable.ts';
 import { type Draft, fault, historyOf, info, ok } from '../checkers/lib/history.fixture.ts';
-import type { Finding, SuiteResult } from '../harness/core/model/finding.ts';
 import type { Fault, History } from '../harness/core/model/types.ts';
 import { type Anomaly, invalid, type Verdict } from '../harness/core/model/verdict.ts';
+import type { Finding, SuiteResult } from '../targets/catalogue/results.ts';
 import { findingPage } from './finding-page.ts';
 import { asOwnTest, fixtureFinding, fixtureSuite } from './fixtures.ts';
 import { annotations, markdownSummary } from './github.ts';
@@ -15,7 +15,7 @@ import { createTerminalReporter } from './terminal/terminal.ts';
 
 /** A failed test of a user's service. */
 function failure(id: string, history: History, verdicts: readonly Verdict[]): Finding {
-  const base = fixtureFinding({ status: 'regressed', operations: 20 });
+  const base = fixtureFinding({ ends: 'violation', operations: 20 });
   const counts = { operations: history.operations.length, faults: history.faults.length };
   const run = { seed: 1, variant: {}, valid: 'invalid', anomalies: [], doubts: [], milliseconds: 1 } as const;
   return asOwnTest({ ...base, pattern: { ...base.pattern, id } }, { shown: { ...run, ...counts, verdicts, history } });

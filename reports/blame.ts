@@ -9,9 +9,9 @@
 import { faultStartText } from '../harness/core/measure/fault-times.ts';
 import { counted } from '../harness/core/measure/format.ts';
 import { firstFaultAt, type Interval, injectedFaults } from '../harness/core/measure/phases.ts';
-import type { Finding, RunResult } from '../harness/core/model/finding.ts';
 import type { Fault, History, Nanos, Operation } from '../harness/core/model/types.ts';
 import type { Anomaly, Comparison, Verdict } from '../harness/core/model/verdict.ts';
+import type { Finding, RunResult } from '../targets/catalogue/results.ts';
 import { durationText, faultText, timestampText, visible } from './text.ts';
 
 /** A fault this close to an operation still counts as coinciding with it. */

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { fail, fault, historyOf, info, ok } from '../checkers/lib/history.fixture.ts';
-import type { RunResult } from '../harness/core/model/finding.ts';
 import type { History } from '../harness/core/model/types.ts';
+import type { RunResult } from '../targets/catalogue/results.ts';
 import { breakdownOf } from './breakdown.ts';
 import { asOwnTest, fixtureFinding, fixtureSuite } from './fixtures.ts';
 import { renderFinding } from './html/render.ts';

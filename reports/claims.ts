@@ -1,7 +1,7 @@
 /** Formats the results of claims for the terminal and the page. */
 
 import { counted, formatCount } from '../harness/core/measure/format.ts';
-import { type ClaimStatus, claimStatuses, type EvaluatedClaim } from '../harness/core/model/experiments/claims.ts';
+import { type ClaimStatus, claimStatuses, type EvaluatedClaim } from '../targets/claims/model.ts';
 import { visible } from './text.ts';
 
 export const claimLabels: Readonly<

@@ -2,8 +2,8 @@
 
 import { roundsBefore, storedRoundsOf } from '../harness/core/measure/episodes.ts';
 import { counted } from '../harness/core/measure/format.ts';
-import type { Finding } from '../harness/core/model/finding.ts';
 import type { Anomaly } from '../harness/core/model/verdict.ts';
+import type { Finding } from '../targets/catalogue/results.ts';
 import { reproductionIn } from './entries.ts';
 import { firstAnomaly, runOf, testSentence, violationOf } from './model.ts';
 import { outcomeGlyphs } from './status.ts';

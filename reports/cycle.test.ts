@@ -1,7 +1,7 @@
 /** Dependency cycles in the terminal and in the HTML page. */
 import { describe, expect, it } from 'vitest';
-import type { Finding, TestResult } from '../harness/core/model/finding.ts';
 import type { CycleStep } from '../harness/core/model/verdict.ts';
+import type { Finding, TestResult } from '../targets/catalogue/results.ts';
 import { fixtureFinding, fixtureSuite, hostileStrings } from './fixtures.ts';
 import { renderFinding } from './html/render.ts';
 import { createTerminalReporter } from './terminal/terminal.ts';
@@ -16,13 +16,13 @@ const steps: readonly CycleStep[] = [
 /** Gives the failing run, buggy or fixed, a cycle as its anomaly. */
 function withCycle(cycle: readonly CycleStep[], finding: Finding): Finding {
   const turned = (result: TestResult): TestResult => {
-    const flawed = result.buggy?.shown;
-    const [verdict, ...others] = flawed?.verdicts ?? [];
+    const buggy = result.buggy?.shown;
+    const [verdict, ...others] = buggy?.verdicts ?? [];
     const [anomaly] = verdict?.anomalies ?? [];
-    if (flawed === undefined || verdict === undefined || anomaly === undefined)
+    if (buggy === undefined || verdict === undefined || anomaly === undefined)
       throw new Error('the fixture has changed');
     const { counterexample: _, ...bare } = anomaly;
-    const failing = { ...flawed, verdicts: [{ ...verdict, anomalies: [{ ...bare, cycle }] }, ...others] };
+    const failing = { ...buggy, verdicts: [{ ...verdict, anomalies: [{ ...bare, cycle }] }, ...others] };
     return { ...result, buggy: { tried: 1, shown: failing }, ...(finding.outcome === 'FAIL' && { shown: failing }) };
   };
   return { ...finding, tests: finding.tests.map(turned) };
@@ -50,7 +50,7 @@ describe('a cycle as text', () => {
       createTerminalReporter({ screen, progressScreen: screen }).end(fixtureSuite([finding]), []);
       return lines.join('');
     };
-    const regressed = fixtureFinding({ status: 'regressed' });
+    const regressed = fixtureFinding({ ends: 'violation' });
     expect(print(withCycle(steps, regressed))).toContain('     T2 -rw-> T7 -wr-> T4 -realtime-> T2\n');
     expect(print(regressed)).not.toContain('-rw->');
   });

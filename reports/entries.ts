@@ -2,10 +2,10 @@
 
 import { storedRoundsOf } from '../harness/core/measure/episodes.ts';
 import { counted, formatCount } from '../harness/core/measure/format.ts';
-import type { Finding, RunResult, SuiteResult, TestResult } from '../harness/core/model/finding.ts';
 import type { Anomaly } from '../harness/core/model/verdict.ts';
 import { isKnown } from '../harness/core/test/known.ts';
 import { groupsOf } from '../harness/core/util/groups.ts';
+import type { Finding, RunResult, SuiteResult, TestResult } from '../targets/catalogue/results.ts';
 import { earliestFirst, urgencyOf } from './blame.ts';
 import { anomalyReplay } from './kept-disk.ts';
 import {

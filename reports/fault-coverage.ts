@@ -1,6 +1,6 @@
 /** Describes the pairs of role and fault that a suite did not test. */
 import { formatCount } from '../harness/core/measure/format.ts';
-import type { FaultCoverage, FaultPair } from '../harness/core/model/finding.ts';
+import type { FaultCoverage, FaultPair } from '../targets/catalogue/results.ts';
 
 const maxRolesShown = 3;
 

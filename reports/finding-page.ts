@@ -2,15 +2,7 @@
 
 import { sumBy } from 'es-toolkit';
 import { counted, formatCount } from '../harness/core/measure/format.ts';
-import type { StabilityMap } from '../harness/core/model/experiments/stability.ts';
-import type {
-  ClaimFinding,
-  Finding,
-  RunResult,
-  ShrunkRun,
-  SuiteResult,
-  TestResult,
-} from '../harness/core/model/finding.ts';
+import type { ShrunkRun } from '../harness/core/model/finding.ts';
 import type { DocumentCard } from '../harness/core/model/target.ts';
 import type { Nanos, WorldKind } from '../harness/core/model/types.ts';
 import type { Anomaly } from '../harness/core/model/verdict.ts';
@@ -18,6 +10,8 @@ import { describeSearch } from '../harness/core/search/trials.ts';
 import { isOutage } from '../harness/core/test/anomalies.ts';
 import { defined } from '../harness/core/util/defined.ts';
 import { seedText } from '../harness/core/util/random.ts';
+import type { ClaimFinding, Finding, RunResult, SuiteResult, TestResult } from '../targets/catalogue/results.ts';
+import type { StabilityMap } from '../targets/catalogue/stability/model.ts';
 import { earliestFirst } from './blame.ts';
 import { type Breakdown, breakdownOf } from './breakdown.ts';
 import { scenarioLines, symptomLines } from './contract.ts';
@@ -68,7 +62,7 @@ export interface FlawPage {
   readonly sentence: string;
   /** False for a control, a sabotage and a user's own program. */
   readonly hasBuggyVariant: boolean;
-  readonly switches: readonly { readonly name: string; readonly fixed: string; readonly flawed: string }[];
+  readonly switches: readonly { readonly name: string; readonly fixed: string; readonly buggy: string }[];
   readonly cells: readonly Cell[];
   readonly tried: string;
   readonly signal?: { readonly name: string; readonly quote: string };
@@ -77,7 +71,7 @@ export interface FlawPage {
   /** The recommended resolution, and its effect in this run. */
   readonly resolution?: { readonly quote: string; readonly outcome: string; readonly file?: string };
   readonly claims: readonly ClaimFinding[];
-  readonly flawed?: RunPage;
+  readonly buggy?: RunPage;
   readonly fixed?: RunPage;
   /** Each variant's outcomes by node and by action, over all of its operations. */
   readonly breakdowns: Readonly<Partial<Record<VariantName, Breakdown>>>;
@@ -209,11 +203,11 @@ const sum = (tests: readonly TestResult[], what: 'operations' | 'faults'): numbe
   sumBy(tests, (result) => result[what]);
 
 function flawPage(result: TestResult, finding: Finding, suite: SuiteResult): FlawPage {
-  const { test, buggy } = result;
+  const { test, buggy: ofBuggy } = result;
   const shown = runOf(result, 'fixed');
   const decisive = decisiveVariant(result);
   // A run that threw has no result to show.
-  const primary = runOf(result) === undefined && buggy?.shown !== undefined ? 'flawed' : decisive;
+  const primary = runOf(result) === undefined && ofBuggy?.shown !== undefined ? 'buggy' : decisive;
   const run = (variant: VariantName, like?: Summary): RunPage | undefined => {
     const found = runOf(result, variant);
     if (found === undefined) return undefined;
@@ -221,16 +215,16 @@ function flawPage(result: TestResult, finding: Finding, suite: SuiteResult): Fla
     return withWaterfalls(page, found, result, finding);
   };
   const first = run(primary);
-  const second = run(primary === 'fixed' ? 'flawed' : 'fixed', first?.summary);
-  const [flawed, fixed] = primary === 'flawed' ? [first, second] : [second, first];
-  const hasBuggyVariant = buggy !== undefined && !isSabotage(result);
-  const divergence = hasBuggyVariant ? divergenceOf(buggy.shown?.history, shown?.history) : undefined;
+  const second = run(primary === 'fixed' ? 'buggy' : 'fixed', first?.summary);
+  const [buggy, fixed] = primary === 'buggy' ? [first, second] : [second, first];
+  const hasBuggyVariant = ofBuggy !== undefined && !isSabotage(result);
+  const divergence = hasBuggyVariant ? divergenceOf(ofBuggy.shown?.history, shown?.history) : undefined;
   const { signal, flaw } = test;
   const least = minSuccessRateText([result]);
   const succeeded = least === undefined ? '' : `; ${least} of the operations in each passing run succeeded`;
   // A test of points has no load, and holds requests on purpose, so its rates and latencies mean nothing.
   const breakdowns =
-    result.sweep !== undefined ? {} : defined({ flawed: breakdown(buggy?.shown), fixed: breakdown(shown) });
+    result.sweep !== undefined ? {} : defined({ buggy: breakdown(ofBuggy?.shown), fixed: breakdown(shown) });
   return {
     name: test.name,
     about: test.about,
@@ -239,24 +233,24 @@ function flawPage(result: TestResult, finding: Finding, suite: SuiteResult): Fla
     sentence: testSentence(result),
     hasBuggyVariant,
     switches:
-      buggy?.shown !== undefined && shown !== undefined
-        ? variantDifferences(shown.variant, buggy.shown.variant)
+      ofBuggy?.shown !== undefined && shown !== undefined
+        ? variantDifferences(shown.variant, ofBuggy.shown.variant)
         : Object.entries(flaw?.switches ?? {}).map(([name, value]) => ({
             name,
             fixed: '(reference)',
-            flawed: JSON.stringify(value),
+            buggy: JSON.stringify(value),
           })),
     cells: cellsOf(result, finding, suite),
     tried: hasBuggyVariant
-      ? `${counted(buggy.tried, 'buggy run')}, ${counted(result.tried, 'fixed run')}${succeeded}`
+      ? `${counted(ofBuggy.tried, 'buggy run')}, ${counted(result.tried, 'fixed run')}${succeeded}`
       : `${counted(runsOf(result), 'run')}${succeeded}`,
     ...(signal && { signal: { name: signal.name, quote: signal.quote } }),
     ...(flaw?.documentation && { documentation: documentationText(flaw.documentation) }),
     ...defined({ resolution: resolutionOf(result, finding) }),
     claims: result.claims ?? [],
-    ...defined({ flawed, fixed }),
+    ...defined({ buggy, fixed }),
     breakdowns,
-    recovery: recoveryText(defined({ flawed, fixed }), breakdowns),
+    recovery: recoveryText(defined({ buggy, fixed }), breakdowns),
     ...(shrunkBySteps(result) === undefined && shrunkOf(result, finding, suite.id)),
     primary,
     ...defined({ divergence, stability: result.stability, traffic: shown?.history && trafficOf(shown.history) }),
@@ -286,10 +280,10 @@ const breakdown = (run: RunResult | undefined): Breakdown | undefined =>
   );
 
 function recoveryText(runs: Pick<FlawPage, VariantName>, breakdowns: FlawPage['breakdowns']): string {
-  const texts = (['flawed', 'fixed'] as const).flatMap((variant) => {
+  const texts = (['buggy', 'fixed'] as const).flatMap((variant) => {
     const run = runs[variant];
     if (run === undefined) return [];
-    return `${runs.flawed && runs.fixed ? `${run.name}: ` : ''}${recovery(run, breakdowns[variant])}`;
+    return `${runs.buggy && runs.fixed ? `${run.name}: ` : ''}${recovery(run, breakdowns[variant])}`;
   });
   return texts.join(', ');
 }
@@ -323,7 +317,7 @@ function shrunkOf(result: TestResult, finding: Finding, run: string): Pick<FlawP
   const file = small.file ?? small.compressedFile;
   const replay =
     file === undefined
-      ? (testReplay(finding, result, 'flawed') ?? '')
+      ? (testReplay(finding, result, 'buggy') ?? '')
       : storedReplay(small.replayFile ?? `.pitchpole/runs/${run}/${file}`, finding);
   const page = runPage(earliestFirst(small), 'shrunk', result, replay, undefined);
   return {

@@ -2,10 +2,9 @@
  * Test fixtures: a synthetic suite for testing reporters without running anything. It has a register on three nodes, a partition,
  * a deposed leader that returns a stale read, and strings that contain markup.
  */
-import { decodeFinding } from '../harness/core/codec/results.ts';
-import type { FindingStatus, FlawFinding } from '../harness/core/codec/stored.ts';
-import type { Finding, RunResult, ShrunkRun, SuiteResult, TestResult } from '../harness/core/model/finding.ts';
-import type { Flaw, Scenario } from '../harness/core/model/target.ts';
+
+import type { ShrunkRun } from '../harness/core/model/finding.ts';
+import type { Scenario } from '../harness/core/model/target.ts';
 import type {
   Completion,
   Fault,
@@ -16,8 +15,10 @@ import type {
   VariantSettings,
 } from '../harness/core/model/types.ts';
 import { type Anomaly, invalid, valid } from '../harness/core/model/verdict.ts';
-import { testOf } from '../harness/core/test/test.ts';
 import { createRandom } from '../harness/core/util/random.ts';
+import type { Flaw } from '../targets/catalogue/flaws.ts';
+import type { Finding, RunResult, SuiteResult, TestResult } from '../targets/catalogue/results.ts';
+import { testOf } from '../targets/catalogue/tests.ts';
 
 const ms = 1_000_000;
 const nodes = ['n1', 'n2', 'n3'] as const;
@@ -34,10 +35,21 @@ export const hostileStrings = [
 /** Control characters that set the terminal's title and reverse the text direction. */
 export const hostileControls = '\u001b]0;pwned\u0007\u202eexe';
 
+const conclusions = {
+  pass: { outcome: 'PASS' },
+  missed: { outcome: 'FAIL', failure: 'missed' },
+  violation: { outcome: 'FAIL', failure: 'violation' },
+  inconclusive: { outcome: 'INCONCLUSIVE' },
+  error: { outcome: 'ERROR' },
+} as const;
+
+export type Ending = keyof typeof conclusions;
+
 export interface FixtureOptions {
   readonly operations?: number;
   readonly flaws?: readonly string[];
-  readonly status?: FindingStatus;
+  /** How the first flaw ends. Default: it passes. */
+  readonly ends?: Ending;
   readonly hostile?: boolean;
   /** Include a shrunk run and its reruns. */
   readonly shrunk?: boolean;
@@ -45,7 +57,7 @@ export interface FixtureOptions {
 }
 
 /** The faults, observations and node events of the fixture history. */
-function clusterRecords(flawed: boolean, hostile: boolean, endedAt: number) {
+function clusterRecords(buggy: boolean, hostile: boolean, endedAt: number) {
   const faults: Fault[] = [
     {
       id: 0,
@@ -72,7 +84,7 @@ function clusterRecords(flawed: boolean, hostile: boolean, endedAt: number) {
   const observations: Observation[] = [];
   for (let at = 0; at < endedAt; at += 100 * ms) {
     const second = at > 4_600 * ms;
-    const first = at < (flawed ? injected.until : 4_500 * ms);
+    const first = at < (buggy ? injected.until : 4_500 * ms);
     for (const node of nodes) {
       const leads = node === 'n1' ? first : node === 'n2' ? second : false;
       observations.push({
@@ -105,7 +117,7 @@ function clusterRecords(flawed: boolean, hostile: boolean, endedAt: number) {
 
 export function fixtureHistory(
   seed: number,
-  flawed: boolean,
+  buggy: boolean,
   count: number,
   hostile = false,
 ): { history: History; anomaly?: Anomaly } {
@@ -140,7 +152,7 @@ export function fixtureHistory(
     if (isolated && action !== 'read') {
       took = 350 * ms;
       completion = { type: 'info', error: hostile ? `${hostileStrings[1]}${hostileControls}` : 'timeout after 350 ms' };
-    } else if (isolated && !flawed) {
+    } else if (isolated && !buggy) {
       took = 20 * ms;
       completion = { type: 'fail', error: hostile ? hostileStrings[0] : 'not leader' };
     } else if (isolated && key === 'k1' && stale === undefined && before !== current) {
@@ -172,13 +184,13 @@ export function fixtureHistory(
       phase: 'main',
     });
   }
-  const variant: VariantSettings = { checkQuorum: !flawed, readIndex: !flawed, preVote: true, persistVote: true };
+  const variant: VariantSettings = { checkQuorum: !buggy, readIndex: !buggy, preVote: true, persistVote: true };
   const history: History = {
     header: {
-      pitchpole: 1,
+      pitchpole: 2,
       target: 'consensus',
       pattern: 'consensus/split-brain',
-      flaw: 'stale-read',
+      test: 'stale-read',
       world: 'sim',
       seed,
       variant,
@@ -189,12 +201,12 @@ export function fixtureHistory(
       schedule: [],
     },
     operations,
-    ...clusterRecords(flawed, hostile, endedAt),
+    ...clusterRecords(buggy, hostile, endedAt),
     messages: [],
     endedAt,
     complete: true,
   };
-  if (!flawed || stale === undefined) return { history };
+  if (!buggy || stale === undefined) return { history };
   const blocked = stale;
   const stations = lines
     .filter(({ key, index }) => key === 'k1' && index < blocked.index)
@@ -230,8 +242,8 @@ const scenario: Scenario = {
   checkers: [],
 };
 
-function result(seed: number, flawed: boolean, count: number, hostile: boolean): RunResult {
-  const { history, anomaly } = fixtureHistory(seed, flawed, count, hostile);
+function result(seed: number, buggy: boolean, count: number, hostile: boolean): RunResult {
+  const { history, anomaly } = fixtureHistory(seed, buggy, count, hostile);
   const failed = anomaly !== undefined;
   return {
     seed,
@@ -244,14 +256,14 @@ function result(seed: number, flawed: boolean, count: number, hostile: boolean):
       valid('availability', 'longest time without a success: 620 ms', { longestGapMs: 620 }),
     ],
     anomalies: failed ? [anomaly.name] : [],
-    ...(flawed ? { signal: { at: 4_700 * ms, because: 'n1 leads term 1 and n2 leads term 2' } } : {}),
+    ...(buggy ? { signal: { at: 4_700 * ms, because: 'n1 leads term 1 and n2 leads term 2' } } : {}),
     operations: count,
     faults: 2,
     doubts: [],
     hash: '5eed1a7e5eed1a7e',
     milliseconds: 40,
     history,
-    file: `histories/${flawed ? 'flawed' : 'fixed'}-0x${seed.toString(16)}.jsonl`,
+    file: `histories/${buggy ? 'buggy' : 'fixed'}-0x${seed.toString(16)}.jsonl`,
   };
 }
 
@@ -278,13 +290,13 @@ export function fixtureFinding(options: FixtureOptions = {}): Finding {
   const {
     operations = 300,
     flaws: names = ['stale-read'],
-    status = 'reproduced',
+    ends = 'pass',
     hostile = false,
     shrunk = false,
     seed = 0x5eed1a7e,
   } = options;
-  const flaws = names.map((name, place): FlawFinding => {
-    const flaw: Flaw = {
+  const flaws = names.map(
+    (name): Flaw => ({
       name,
       about: about[name] ?? name,
       switches: { checkQuorum: false, readIndex: false },
@@ -295,24 +307,25 @@ export function fixtureFinding(options: FixtureOptions = {}): Finding {
         quote: 'Several nodes report that they are leader',
         fires: () => undefined,
       },
-    };
-    const regressed = status === 'regressed' && place === 0;
+    }),
+  );
+  const tests = flaws.map((flaw, place): TestResult => {
+    const isViolated = ends === 'violation' && place === 0;
     return {
-      flaw,
-      status: place === 0 ? status : 'reproduced',
-      because: `buggy variant failed with nonlinearizable in run 3, fixed variant ${regressed ? 'failed too' : 'passed 200 runs'}`,
-      flawed: result(seed + place, status !== 'not-reproduced', operations, hostile),
-      flawedTried: 3,
+      test: testOf(flaw),
+      ...conclusions[place === 0 ? ends : 'pass'],
+      because: `buggy variant failed with nonlinearizable in run 3, fixed variant ${isViolated ? 'failed too' : 'passed 200 runs'}`,
+      buggy: { tried: 3, shown: result(seed + place, ends !== 'missed', operations, hostile) },
       ...(shrunk ? { shrunk: shrunkRun(seed, operations) } : {}),
-      fixed: result(seed + place, regressed, operations, hostile),
-      fixedTried: 200,
-      fixedConvicted: regressed ? [seed] : [],
-      fixedUnknown: 0,
+      shown: result(seed + place, isViolated, operations, hostile),
+      tried: 200,
+      failedSeeds: isViolated ? [seed] : [],
+      inconclusive: 0,
       operations: operations * 203,
       faults: 406,
     };
   });
-  return decodeFinding({
+  return {
     pattern: {
       id: 'consensus/split-brain',
       title: 'Split-Brain During Network Partitions',
@@ -327,14 +340,14 @@ export function fixtureFinding(options: FixtureOptions = {}): Finding {
         recoveryTime: '10-30s',
       },
       worlds: ['sim', 'docker'],
-      flaws: flaws.map(({ flaw }) => flaw),
+      flaws,
     },
     target: 'consensus',
     world: 'sim',
-    status,
-    flaws,
+    outcome: conclusions[ends].outcome,
+    tests,
     milliseconds: 1_240,
-  });
+  };
 }
 
 export const withTests = (finding: Finding, change: (result: TestResult) => Partial<TestResult>): Finding => ({
@@ -354,6 +367,7 @@ export const asOwnTest = (finding: Finding, change: Partial<TestResult> = {}): F
 
 export function fixtureSuite(findings: readonly Finding[] = [fixtureFinding()]): SuiteResult {
   return {
+    pitchpole: 2,
     id: '2026-11-24-131907-5eed1a7e',
     version: '0.1.0',
     world: 'sim',

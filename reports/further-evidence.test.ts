@@ -6,7 +6,7 @@ import { sentence } from './text.ts';
 
 /** The page of a failed run that also has this anomaly, at its end. */
 function pageWith(anomaly: Omit<Anomaly, 'because' | 'operations'>): string {
-  const plain = fixtureFinding({ status: 'regressed' });
+  const plain = fixtureFinding({ ends: 'violation' });
   const tests = plain.tests.map((result) => {
     const { shown } = result;
     if (shown?.history === undefined) throw new Error('the fixture has changed');

@@ -1,8 +1,8 @@
 /** GitHub Actions output: an annotation per failure and a Markdown job summary. Only failures are described in full. */
 
 import { counted } from '../harness/core/measure/format.ts';
-import type { SuiteResult } from '../harness/core/model/finding.ts';
 import { seedText } from '../harness/core/util/random.ts';
+import type { SuiteResult } from '../targets/catalogue/results.ts';
 import { type Entry, entriesOf, entryTitle } from './entries.ts';
 import { exemptionLines } from './exemptions.ts';
 import { displayStatus, totalsOf } from './model.ts';

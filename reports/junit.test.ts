@@ -16,21 +16,21 @@ describe('JUnit', () => {
   });
 
   it.each([
-    ['regressed', /failures="1"/],
-    ['not-reproduced', /failures="1"/],
-    ['crashed', /errors="1"/],
-    ['unknown', /skipped="1"/],
-  ] as const)('maps %s to a JUnit result', (status, expected) => {
-    expect(junitText(fixtureSuite([fixtureFinding({ status })]))).toMatch(expected);
+    ['violation', /failures="1"/],
+    ['missed', /failures="1"/],
+    ['error', /errors="1"/],
+    ['inconclusive', /skipped="1"/],
+  ] as const)('maps %s to a JUnit result', (ends, expected) => {
+    expect(junitText(fixtureSuite([fixtureFinding({ ends })]))).toMatch(expected);
   });
 
   it.each([
-    ['regressed', 'failure'],
-    ['not-reproduced', 'failure'],
-    ['crashed', 'error'],
-    ['unknown', 'skipped'],
-  ] as const)('puts the reason for %s in both the content (for GitLab) and the message', (status, name) => {
-    const finding = fixtureFinding({ status });
+    ['violation', 'regressed', 'failure'],
+    ['missed', 'not-reproduced', 'failure'],
+    ['error', 'crashed', 'error'],
+    ['inconclusive', 'unknown', 'skipped'],
+  ] as const)('puts the reason for %s in both the content (for GitLab) and the message', (ends, status, name) => {
+    const finding = fixtureFinding({ ends });
     const xml = junitText(fixtureSuite([finding]));
     const [, message, content] = new RegExp(`<${name} message="([^"]+)"[^>]*>([^<]+)</${name}>`).exec(xml) ?? [];
     const [sentence, replay] = content?.split('\n') ?? [];
@@ -40,7 +40,7 @@ describe('JUnit', () => {
   });
 
   it('drops characters that XML forbids', () => {
-    const finding = fixtureFinding({ status: 'unknown' });
+    const finding = fixtureFinding({ ends: 'inconclusive' });
     const skipped = '\u001b[31mlast\u001b[0m output\u0000\ud800 ]]> \u{1f4a5}';
     expect(junitText(fixtureSuite([{ ...finding, outcome: 'SKIPPED', tests: [], skipped }]))).toContain(
       '>SKIPPED (not run): Last output\\u0000 ]]&gt; \u{1f4a5}.<',
@@ -48,7 +48,7 @@ describe('JUnit', () => {
   });
 
   it('escapes text from the system under test', () => {
-    const xml = junitText(fixtureSuite([fixtureFinding({ status: 'regressed', hostile: true })]));
+    const xml = junitText(fixtureSuite([fixtureFinding({ ends: 'violation', hostile: true })]));
     expect(xml).not.toMatch(/<(img|script|svg|b )/);
   });
 });

@@ -7,8 +7,8 @@
 
 import { stripVTControlCharacters } from 'node:util';
 import { sumBy } from 'es-toolkit';
-import type { Finding, SuiteResult } from '../harness/core/model/finding.ts';
 import { inconclusiveExitCode } from '../harness/core/util/errors.ts';
+import type { Finding, SuiteResult } from '../targets/catalogue/results.ts';
 import { proofLines, scenarioLines, symptomLines } from './contract.ts';
 import { type Entry, entriesOf, entryTitle } from './entries.ts';
 import { findingSituation } from './model.ts';

@@ -1,8 +1,8 @@
 /** A finding of `crash-states` has its disk beside its history, and replays from there. */
 import { dirname, join } from 'node:path';
-import type { Finding, RunResult } from '../harness/core/model/finding.ts';
 import type { Anomaly } from '../harness/core/model/verdict.ts';
 import { relativePath } from '../harness/core/util/shell.ts';
+import type { Finding, RunResult } from '../targets/catalogue/results.ts';
 import { pointReplay, storedReplay } from './replay-command.ts';
 
 /** The command that shows an anomaly of a test of points again. */

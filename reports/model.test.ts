@@ -3,8 +3,9 @@
 import { describe, expect, it } from 'vitest';
 import { historyOf, ok } from '../checkers/lib/history.fixture.ts';
 import { type Bin, binsOf, recoveriesOf } from '../harness/core/measure/series.ts';
-import { type Finding, pointOfNoReturn } from '../harness/core/model/finding.ts';
+import { pointOfNoReturn } from '../harness/core/model/finding.ts';
 import type { Json } from '../harness/core/model/types.ts';
+import type { Finding } from '../targets/catalogue/results.ts';
 import { findingPage } from './finding-page.ts';
 import { asOwnTest, fixtureFinding, fixtureHistory, fixtureSuite, withTests } from './fixtures.ts';
 import { renderFinding } from './html/render.ts';
@@ -20,7 +21,7 @@ const ms = 1_000_000;
 describe('the report model', () => {
   it('describes the anomaly, or else the reason for the status', () => {
     expect(findingSentence(fixtureFinding())).toMatch(/^Read of k1 at n1 returned \d+ .* before it began\.$/);
-    expect(findingSentence(fixtureFinding({ status: 'not-reproduced' }))).toMatch(/^Buggy variant failed/);
+    expect(findingSentence(fixtureFinding({ ends: 'missed' }))).toMatch(/^Buggy variant failed/);
   });
 
   it('shows a passing control as held, not as reproduced', () => {
@@ -34,7 +35,7 @@ describe('the report model', () => {
 
   it("shows a user's failing program as a violation, with a rerun command", () => {
     const finding: Finding = {
-      ...asOwnTest(fixtureFinding({ status: 'regressed' })),
+      ...asOwnTest(fixtureFinding({ ends: 'violation' })),
       world: 'process',
       flags: ['--bin', "'node a.mjs'", '--workload', 'lin-kv'],
     };
@@ -56,7 +57,7 @@ describe('the report model', () => {
 
   it('keeps at most 10,000 operations, including the evidence, and the total', () => {
     const finding = fixtureFinding({ operations: 15_000 });
-    const run = findingPage(finding, fixtureSuite([finding])).flaws[0]?.flawed;
+    const run = findingPage(finding, fixtureSuite([finding])).flaws[0]?.buggy;
     const kept = run?.history?.operations.map(({ index }) => index) ?? [];
     expect(run?.totals.operations).toBe(15_000);
     expect(kept.length).toBeLessThanOrEqual(10_300);
@@ -67,7 +68,7 @@ describe('the report model', () => {
     const finding = fixtureFinding();
     const [first = {}] = finding.tests[0]?.buggy?.shown?.history?.operations ?? [];
     Object.assign(first, { completion: { type: 'ok', output: Array(1e6).fill(1) } });
-    const run = findingPage(finding, fixtureSuite([finding])).flaws[0]?.flawed;
+    const run = findingPage(finding, fixtureSuite([finding])).flaws[0]?.buggy;
     expect(run?.history?.operations[0]?.completion.output).toBe('(1,000,000 values: see the history file)');
   });
 
@@ -211,8 +212,8 @@ describe('the shrunk run', () => {
       `npx pitchpole replay .pitchpole/runs/${fixtureSuite().id}/histories/shrunk.jsonl`,
     );
     expect(flaw?.shrinkage).toMatchObject({ nodes: 3, of: { nodes: 5 } });
-    expect(flaw?.flawed).toBeDefined();
-    const regressed = fixtureFinding({ shrunk: true, status: 'regressed' });
+    expect(flaw?.buggy).toBeDefined();
+    const regressed = fixtureFinding({ shrunk: true, ends: 'violation' });
     expect(findingPage(regressed, fixtureSuite([regressed])).flaws[0]?.shrunk).toBeUndefined();
   });
 

@@ -1,22 +1,15 @@
 /** What all reporters say about a finding: its status, its sentence, its replay command, and the totals. */
 
-import { lineageOf } from '../harness/core/codec/header.ts';
 import { caveatsOf, listCaveats } from '../harness/core/faults/caveats.ts';
 import { failedEpisodeOf } from '../harness/core/measure/episodes.ts';
 import { counted, formatCount, percent } from '../harness/core/measure/format.ts';
-import {
-  type Finding,
-  leastServed,
-  type RunResult,
-  type ShrunkRun,
-  type SuiteResult,
-  type TestResult,
-} from '../harness/core/model/finding.ts';
+import { leastServed, type ShrunkRun } from '../harness/core/model/finding.ts';
 import { type Anomaly, abstentionsOf, type CycleStep, measuresOf } from '../harness/core/model/verdict.ts';
 import { applicableTests, isPartialPass } from '../harness/core/test/concerns.ts';
 import { unacceptedIn } from '../harness/core/test/known.ts';
 import { pointTotals } from '../harness/core/test/points.ts';
-import { inVariant } from '../harness/core/test/test.ts';
+import type { Finding, RunResult, SuiteResult, TestResult } from '../targets/catalogue/results.ts';
+import { inVariant, variantOf } from '../targets/catalogue/tests.ts';
 import { blameOf, earliestFirst } from './blame.ts';
 import { coverageText } from './partial.ts';
 import { pointReplay, seedReplay, storedReplay } from './replay-command.ts';
@@ -84,8 +77,10 @@ export function violationOf(finding: Finding): TestResult | undefined {
 }
 
 /** The variant that decided the outcome. Results of older versions do not record it. */
-export const decisiveVariant = ({ failure, buggy, decisiveRun }: TestResult): VariantName =>
-  decisiveRun?.variant ?? (failure === 'violation' || buggy?.shown === undefined ? 'fixed' : 'flawed');
+export function decisiveVariant({ failure, buggy, decisiveRun }: TestResult): VariantName {
+  if (decisiveRun !== undefined) return variantOf(decisiveRun);
+  return failure === 'violation' || buggy?.shown === undefined ? 'fixed' : 'buggy';
+}
 
 /** The run that the reports show. One that was shrunk by its steps stands for its original. */
 export const runOf = (result: TestResult, variant = decisiveVariant(result)): RunResult | undefined =>
@@ -232,7 +227,7 @@ export function shrunkSize({ run, of, steps, milliseconds = 0, finished }: Shrun
   }
   const faults = of.faults === 0 ? '' : `, ${run.faults} of ${counted(of.faults, 'fault')}`;
   // The final reads of a service are not part of its script.
-  const operations = (run.history && lineageOf(run.history.header).script)?.operations.length ?? run.operations;
+  const operations = run.history?.header.script?.operations.length ?? run.operations;
   return `${formatCount(operations)} of ${counted(of.operations, 'operation')}${faults}`;
 }
 

@@ -1,10 +1,10 @@
 /** Says what a suite has left out: whole services, and the points that tests have not tried. */
 
 import { counted, formatCount } from '../harness/core/measure/format.ts';
-import type { Finding } from '../harness/core/model/finding.ts';
 import { decideBesideKnown, isIncomplete } from '../harness/core/test/concerns.ts';
 import { type Sweep, stateTotals, suspicionsOf } from '../harness/core/test/points.ts';
 import { groupsOf } from '../harness/core/util/groups.ts';
+import type { Finding } from '../targets/catalogue/results.ts';
 import { sentence, visible } from './text.ts';
 
 /** One sentence for each service of which nothing was run, with the reason. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { Finding } from '../harness/core/model/finding.ts';
 import { programCodeOf } from '../harness/core/search/reached-code.ts';
+import type { Finding } from '../targets/catalogue/results.ts';
 import { codeLines, codeOf, lcovOf } from './reached-code.ts';
 
 const shard = (...reached: string[]) => {

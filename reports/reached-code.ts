@@ -1,6 +1,5 @@
 /** Tells what a search has reached of the servers' code: in lines for the terminal, and as LCOV. */
 import { formatCount } from '../harness/core/measure/format.ts';
-import type { Finding } from '../harness/core/model/finding.ts';
 import {
   addProgramCode,
   countsOf,
@@ -9,6 +8,7 @@ import {
   type ProgramCode,
 } from '../harness/core/search/reached-code.ts';
 import { groupBy } from '../harness/core/util/groups.ts';
+import type { Finding } from '../targets/catalogue/results.ts';
 import { visible } from './text.ts';
 
 const packagesInTerminal = 3;

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import type { Finding } from '../harness/core/model/finding.ts';
+import type { Finding } from '../targets/catalogue/results.ts';
 import { seedReplay, storedReplay } from './replay-command.ts';
 
 const finding = (more: Partial<Finding>) =>

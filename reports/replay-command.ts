@@ -1,8 +1,9 @@
 /** Replay commands that work in any checkout: their paths are relative, and they set the variables that the run used. */
-import type { Finding } from '../harness/core/model/finding.ts';
+
 import { defined } from '../harness/core/util/defined.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { assignments, configFlags, relativePath, shellWord, suiteWords } from '../harness/core/util/shell.ts';
+import type { Finding } from '../targets/catalogue/results.ts';
 import { replayCommand, type Selection } from './text.ts';
 
 export function seedReplay(

@@ -1,6 +1,8 @@
 /** The reporter interface. Output streams are passed in, so that reporters can be tested without `process.stdout`. */
-import type { Finding, Shard, SuiteResult } from '../harness/core/model/finding.ts';
+
+import type { Shard } from '../harness/core/model/finding.ts';
 import type { WorldKind } from '../harness/core/model/types.ts';
+import type { Finding, SuiteResult } from '../targets/catalogue/results.ts';
 
 export interface Screen {
   write(text: string): void;

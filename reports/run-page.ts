@@ -6,7 +6,6 @@
 
 import { counted } from '../harness/core/measure/format.ts';
 import type { Outcome } from '../harness/core/measure/series.ts';
-import type { RunResult, TestResult } from '../harness/core/model/finding.ts';
 import type { History, Json, Nanos, NodeId, Observation, Operation } from '../harness/core/model/types.ts';
 import type { Anomaly, Validity } from '../harness/core/model/verdict.ts';
 import { showsFailure } from '../harness/core/search/failures.ts';
@@ -16,6 +15,7 @@ import { defined } from '../harness/core/util/defined.ts';
 import { groupsOf } from '../harness/core/util/groups.ts';
 import { memoized } from '../harness/core/util/memoized.ts';
 import { seedText } from '../harness/core/util/random.ts';
+import type { RunResult, TestResult } from '../targets/catalogue/results.ts';
 import { outageLines } from './outage.ts';
 import { mainAnomaly, type Summary, summarize } from './summary.ts';
 import { type Shown, sentence, visible } from './text.ts';
@@ -164,9 +164,9 @@ function othersOf(
 
 function nameOf(shown: Shown, { test, buggy }: TestResult): string {
   if (shown === 'shrunk') return 'shrunk run';
-  if (test.flaw?.sabotage !== undefined) return shown === 'flawed' ? 'sabotaged run' : 'normal run';
+  if (test.flaw?.sabotage !== undefined) return shown === 'buggy' ? 'sabotaged run' : 'normal run';
   if (buggy === undefined) return 'run';
-  return shown === 'flawed' ? 'buggy run' : 'fixed run';
+  return shown === 'buggy' ? 'buggy run' : 'fixed run';
 }
 
 /** Drops what the pictures of a run do not need: most operations away from the evidence, and most samples of the nodes. */

@@ -1,11 +1,10 @@
 /** Every reporter shows the same five outcomes, and none mentions flaws or variants for a user's own system. */
 
 import { describe, expect, it } from 'vitest';
-import type { FindingStatus } from '../harness/core/codec/stored.ts';
-import type { Finding, TestResult } from '../harness/core/model/finding.ts';
-import type { Flaw } from '../harness/core/model/pattern.ts';
-import { testOf } from '../harness/core/test/test.ts';
-import { asOwnTest, fixtureFinding, fixtureSuite, withTests } from './fixtures.ts';
+import type { Flaw } from '../targets/catalogue/flaws.ts';
+import type { Finding, TestResult } from '../targets/catalogue/results.ts';
+import { testOf } from '../targets/catalogue/tests.ts';
+import { asOwnTest, type Ending, fixtureFinding, fixtureSuite, withTests } from './fixtures.ts';
 import { annotations, markdownSummary } from './github.ts';
 import { renderFinding, renderIndex } from './html/render.ts';
 import { junitText } from './junit.ts';
@@ -39,27 +38,27 @@ function outputsOf(finding: Finding) {
   };
 }
 
-function changed(status: FindingStatus, change: Partial<TestResult> = {}): Finding {
-  const finding = fixtureFinding({ status, operations: 60 });
+function changed(ends: Ending, change: Partial<TestResult> = {}): Finding {
+  const finding = fixtureFinding({ ends, operations: 60 });
   return withTests(finding, () => change);
 }
 
 it.each([
-  ['reproduced', 'PASS (reproduced)'],
-  ['regressed', 'FAIL (regressed)'],
-  ['not-reproduced', 'FAIL (not reproduced)'],
-  ['unknown', 'INCONCLUSIVE (lacks evidence)'],
-  ['crashed', 'ERROR (aborted)'],
-] as const)('shows %s as %s everywhere', (status, label) => {
-  const { junit, ...others } = outputsOf(changed(status));
+  ['pass', 'PASS (reproduced)'],
+  ['violation', 'FAIL (regressed)'],
+  ['missed', 'FAIL (not reproduced)'],
+  ['inconclusive', 'INCONCLUSIVE (lacks evidence)'],
+  ['error', 'ERROR (aborted)'],
+] as const)('shows %s as %s everywhere', (ends, label) => {
+  const { junit, ...others } = outputsOf(changed(ends));
   for (const text of Object.values(others)) expect(text).toContain(label);
   // A passing test case has no message.
-  if (status !== 'reproduced') expect(junit).toContain(label);
+  if (ends !== 'pass') expect(junit).toContain(label);
 });
 
 it('shows a skipped pattern with its reason', () => {
   const { terminal, junit } = outputsOf({
-    ...changed('unknown'),
+    ...changed('inconclusive'),
     outcome: 'SKIPPED',
     tests: [],
     skipped: 'it runs in docker only',
@@ -69,29 +68,29 @@ it('shows a skipped pattern with its reason', () => {
 });
 
 it('calls a signal in the fixed variant a false alarm, and replays that run', () => {
-  const finding = changed('not-reproduced', { failure: 'false-alarm', decisiveRun: { variant: 'fixed', seed: 7 } });
+  const finding = changed('missed', { failure: 'false-alarm', decisiveRun: { label: 'fixed', seed: 7 } });
   expect(statusLabel(displayStatus(finding))).toBe('FAIL (false alarm)');
   expect(findingReplay(finding)).toMatch(/--variant fixed --seed 0x00000007$/);
 });
 
 it('does not blame the buggy variant if it was not run', () => {
-  const finding = changed('not-reproduced', {
+  const finding = changed('missed', {
     failure: 'false-alarm',
     buggy: { tried: 0 },
     because: 'the signal fired',
   });
   const text = terminalText(finding);
   expect(text).toContain('FAIL (false alarm)');
-  expect(text).not.toMatch(/buggy|flawed|not reproduced/i);
+  expect(text).not.toMatch(/buggy|not reproduced/i);
 });
 
 it('offers no replay of another run for a crash without a seed', () => {
-  expect(findingReplay(changed('crashed'))).toBeUndefined();
+  expect(findingReplay(changed('error'))).toBeUndefined();
 });
 
 describe("a user's own system", () => {
-  function ownFinding(status: FindingStatus, world: Finding['world'], source?: string): Finding {
-    const finding = changed(status);
+  function ownFinding(ends: Ending, world: Finding['world'], source?: string): Finding {
+    const finding = changed(ends);
     const control = { name: 'kill', about: 'kills a node', scenario: (finding.tests[0] as TestResult).test.scenario };
     // Users may leave the card out.
     const pattern = { id: 'shop/kill', title: 'shop', source, worlds: [world], flaws: [], controls: [control] };
@@ -100,12 +99,12 @@ describe("a user's own system", () => {
   }
 
   it.each([
-    ['reproduced', 'docker', 'PASS (no violation)'],
-    ['regressed', 'docker', 'FAIL (violation)'],
-    ['unknown', 'docker', 'INCONCLUSIVE'],
-    ['regressed', 'process', 'FAIL (violation)'],
-  ] as const)('%s in %s mentions no flaw, variant or specification', (status, world, label) => {
-    const outputs = outputsOf(ownFinding(status, world));
+    ['pass', 'docker', 'PASS (no violation)'],
+    ['violation', 'docker', 'FAIL (violation)'],
+    ['inconclusive', 'docker', 'INCONCLUSIVE'],
+    ['violation', 'process', 'FAIL (violation)'],
+  ] as const)('%s in %s mentions no flaw, variant or specification', (ends, world, label) => {
+    const outputs = outputsOf(ownFinding(ends, world));
     expect(outputs.page).toContain(label);
     for (const text of Object.values(outputs)) {
       expect(text).not.toMatch(/flaw|variant|\bfixed|buggy|document|specification|source/i);
@@ -113,7 +112,7 @@ describe("a user's own system", () => {
   });
 
   it('shows no variants under sabotage', () => {
-    const finding = changed('reproduced', { because: 'a reason' });
+    const finding = changed('pass', { because: 'a reason' });
     const { tests } = withTests(finding, ({ test }) => ({
       test: testOf({ ...(test.flaw as Flaw), sabotage: 'stale-read' }),
     }));
@@ -123,12 +122,12 @@ describe("a user's own system", () => {
   });
 
   it('is replayed by pattern and seed', () => {
-    const replay = findingReplay(ownFinding('regressed', 'docker'));
+    const replay = findingReplay(ownFinding('violation', 'docker'));
     expect(replay).toBe('npx pitchpole replay shop/kill --seed 0x5eed1a7e -w docker');
   });
 
   it('may cite a source', () => {
-    expect(outputsOf(ownFinding('regressed', 'docker', 'Incident 12')).page).toContain('Source: Incident 12');
+    expect(outputsOf(ownFinding('violation', 'docker', 'Incident 12')).page).toContain('Source: Incident 12');
   });
 });
 

@@ -6,20 +6,17 @@
 
 import { formatDuration, truncate, visible } from '../harness/core/measure/format.ts';
 import { drawnInputOf, isRecordedStep, stepNameOf } from '../harness/core/model/flow-step.ts';
-import type { Documentation, FailurePattern } from '../harness/core/model/target.ts';
 import type { Json, JsonObject, Nanos, Operation, WorldKind } from '../harness/core/model/types.ts';
 import type { CycleStep, Validity } from '../harness/core/model/verdict.ts';
-import { isPaired, type Test, type VariantName, variantOf } from '../harness/core/test/test.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import { configFlags, shellWord } from '../harness/core/util/shell.ts';
+import type { Documentation, FailurePattern } from '../targets/catalogue/flaws.ts';
+import { isPaired, type Test, type VariantName, variantOf } from '../targets/catalogue/tests.ts';
 
 export { type VariantName, visible };
 
 /** The run being displayed: one of the variants, or the shrunk run. */
 export type Shown = VariantName | 'shrunk';
-
-/** The `flawed` variant is shown as "buggy". */
-export const variantLabel = (variant: VariantName): string => (variant === 'flawed' ? 'buggy' : variant);
 
 export const validityGlyphs: Readonly<Record<Validity, string>> = { valid: '✓', unknown: '?', invalid: '✕' };
 
@@ -109,7 +106,7 @@ export interface Selection {
 
 /** Leaves out what `replay` does not need: the variant of a test that has none, and the name of a pattern's only test. */
 export function selectionOf(pattern: FailurePattern, test: Test): Selection {
-  const { id, flaws, controls = [], isGenerated = false } = pattern;
+  const { id, flaws = [], controls = [], isGenerated = false } = pattern;
   if (isPaired(test)) return { pattern: id, flaw: test.name, variant: variantOf(test) };
   if (pattern.contract !== undefined) return { pattern: id, scenario: test.name };
   // The result of a default run lists only one of the fault matrix's controls.
@@ -156,13 +153,13 @@ export function faultText(fault: {
 /** The switches that differ between the two variants. */
 export function variantDifferences(
   fixed: JsonObject,
-  flawed: JsonObject,
-): { name: string; fixed: string; flawed: string }[] {
-  const names = [...new Set([...Object.keys(fixed), ...Object.keys(flawed)])];
+  buggy: JsonObject,
+): { name: string; fixed: string; buggy: string }[] {
+  const names = [...new Set([...Object.keys(fixed), ...Object.keys(buggy)])];
   const show = (value: Json | undefined): string => (value === undefined ? '(absent)' : jsonText(value));
   return names
-    .filter((name) => JSON.stringify(fixed[name]) !== JSON.stringify(flawed[name]))
-    .map((name) => ({ name, fixed: show(fixed[name]), flawed: show(flawed[name]) }));
+    .filter((name) => JSON.stringify(fixed[name]) !== JSON.stringify(buggy[name]))
+    .map((name) => ({ name, fixed: show(fixed[name]), buggy: show(buggy[name]) }));
 }
 
 /** Capitalizes the text, unless it starts with a name such as `n1`, and adds a full stop. */

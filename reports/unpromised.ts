@@ -1,7 +1,8 @@
 /** Says what a service did where nothing was promised, with the lines that would pin it. */
-import type { Finding } from '../harness/core/model/finding.ts';
+
 import type { Unpromised, Verdict } from '../harness/core/model/verdict.ts';
 import { groupsOf } from '../harness/core/util/groups.ts';
+import type { Finding } from '../targets/catalogue/results.ts';
 import { visible } from './text.ts';
 
 export interface Proposal {

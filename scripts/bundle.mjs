@@ -18,9 +18,9 @@ const entries = [
   'controller/registry',
   'controller/start-node',
   'harness/worlds/docker/bundle',
-  'harness/mutate/build',
-  'harness/mutate/worker',
-  'harness/suite/workers/worker',
+  'targets/mutate/build',
+  'targets/mutate/worker',
+  'controller/suite/workers/worker',
   'reports/html/assets',
 ];
 
@@ -56,7 +56,7 @@ const elleNames = {
 };
 
 /**
- * @param forMutants The modules that built-in mechanisms import. `harness/mutate/build.ts` links mutants to them.
+ * @param forMutants The modules that built-in mechanisms import. `targets/mutate/build.ts` links mutants to them.
  * @returns the files that the bundle was made from
  */
 export async function bundlePackage(forMutants) {
@@ -98,7 +98,7 @@ export async function bundlePackage(forMutants) {
     ...common,
     entryPoints: [
       ...entries.map((out) => ({ in: `${out}.ts`, out })),
-      { in: 'generated:modules', out: 'harness/mutate/modules' },
+      { in: 'generated:modules', out: 'targets/mutate/modules' },
     ],
     outdir: 'dist',
     chunkNames: 'chunks/[name]-[hash]',

@@ -1,4 +1,4 @@
-// Runs all checks that a commit must pass. `npm test -- unit lint` runs only those two stages, and `npm test -- harness/suite`
+// Runs all checks that a commit must pass. `npm test -- unit lint` runs only those two stages, and `npm test -- harness/loop`
 // the tests in that folder. `--all` adds the seeds and the tests that are otherwise left to the release suite.
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

@@ -1,9 +1,9 @@
 /** The built-in nemeses, workloads and checkers by name: the general ones, plus those of the built-in targets. */
 import { checkers as generalCheckers } from '../checkers/index.ts';
-import type { Target } from '../harness/core/model/target.ts';
 import { HarnessError } from '../harness/core/util/errors.ts';
 import { nemeses as generalNemeses } from '../nemeses/index.ts';
 import { workloads as generalWorkloads } from '../workloads/index.ts';
+import type { Target } from './catalogue/flaws.ts';
 import { extensions } from './extensions.ts';
 
 /** Something that defines nemeses, workloads or checkers: a target, or the config file. */

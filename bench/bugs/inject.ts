@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { buildRegistry, type Registry } from '../../controller/build-registry.ts';
-import { bundle } from '../../harness/mutate/build.ts';
+import { bundle } from '../../targets/mutate/build.ts';
 import { type Bug, editedFiles } from './bug.ts';
 
 /**

@@ -1,18 +1,19 @@
 /** Runs a mechanism that has a bug like `pitchpole run <mechanism> --variant fixed`, and finds out what detects the bug. */
 import { buildRegistry, type Registry } from '../../controller/build-registry.ts';
 import { selectPatterns } from '../../controller/lookup.ts';
-import type { Finding, RunResult, TestResult } from '../../harness/core/model/finding.ts';
+import { runSuite } from '../../controller/suite/suite.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { assert } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import { createStore } from '../../harness/histories/store.ts';
-import { observeChecks } from '../../harness/mutate/checks.ts';
-import { findTest, type TestNames } from '../../harness/run/registry.ts';
+import type { Planned } from '../../harness/loop/workers/task.ts';
+import type { TestNames } from '../../harness/run/registry.ts';
 import { runOnce } from '../../harness/run/run.ts';
-import { type Overrides, runConfigOf, testUnder } from '../../harness/run/run-config.ts';
-import { runSuite } from '../../harness/suite/suite.ts';
-import type { Planned } from '../../harness/suite/workers/task.ts';
+import { type Overrides, runConfigOf } from '../../harness/run/run-config.ts';
+import { findTest, testUnder } from '../../targets/catalogue/find-test.ts';
+import type { Finding, RunResult, TestResult } from '../../targets/catalogue/results.ts';
 import { targets } from '../../targets/index.ts';
+import { observeChecks } from '../../targets/mutate/checks.ts';
 
 /** From best to worst. `visible` and `white-box` are finds, for which `pitchpole run` exits with code 1. */
 const ranking = ['visible', 'white-box', 'error', 'inconclusive', 'missed'] as const;
@@ -55,7 +56,7 @@ async function search(trial: Trial): Promise<Outcome> {
       if (stop.signal.aborted) return;
       const outcome = await outcomeOf(
         trial,
-        { target: mechanism, pattern: pattern.id, test: finding.test.name, variant: 'fixed' },
+        { target: mechanism, pattern: pattern.id, test: finding.test.name },
         finding,
       );
       if (outcome === undefined || rankOf(outcome) >= rankOf(best)) continue;
@@ -72,9 +73,8 @@ async function search(trial: Trial): Promise<Outcome> {
       brief: chosen.pattern.isGenerated !== true,
     })),
     world: 'sim',
-    variants: 'fixed',
+    flags: { variant: 'fixed', workers: 0 },
     registry,
-    workers: 0,
     registryUrl: '',
     store: createStore(folder, 'run'),
     version: '',

@@ -159,7 +159,7 @@ function lineOf({ format }: Case, { type, index, process, call, value }: Event, 
 
 export function writeCase(file: string, given: Case): void {
   const descriptor = openSync(file, 'w');
-  const header = { t: 'header', pitchpole: 1, target: 'bench', world: 'sim', seed: 1, variant: {}, schedule: [] };
+  const header = { t: 'header', pitchpole: 2, target: 'bench', world: 'sim', seed: 1, variant: {}, schedule: [] };
   const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
   const isOwn = given.format === 'pitchpole';
   let lines = isOwn ? [JSON.stringify({ ...header, nodes, concurrency: 10, workload: 'unknown' })] : [];

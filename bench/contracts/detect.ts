@@ -1,13 +1,13 @@
 /** Runs every scenario of a contract on one variant of its reference, as a user would who does not know which bug is there. */
 
 import { whyInconclusive } from '../../harness/core/model/finding.ts';
-import type { Flaw, Target } from '../../harness/core/model/target.ts';
-import { testsOf } from '../../harness/core/test/test.ts';
 import { messageWithHint } from '../../harness/core/util/errors.ts';
+import { violationOf } from '../../harness/loop/results/runs.ts';
 import { runOnce } from '../../harness/run/run.ts';
 import { runConfigOf } from '../../harness/run/run-config.ts';
-import { violationOf } from '../../harness/suite/results/runs.ts';
 import { combine } from '../../targets/built-ins.ts';
+import type { Flaw, Target } from '../../targets/catalogue/flaws.ts';
+import { testsOf } from '../../targets/catalogue/tests.ts';
 import { type Adapter, serve } from './serve.ts';
 
 export interface Attempt {
@@ -34,7 +34,7 @@ export interface ScenarioResult {
 export const adapterOf = async ({ name }: Target): Promise<Adapter> => (await import(`./adapters/${name}.ts`)).adapter;
 
 export const flawsOf = ({ patterns }: Target): readonly { readonly pattern: string; readonly flaw: Flaw }[] =>
-  patterns.flatMap(({ id, flaws }) =>
+  patterns.flatMap(({ id, flaws = [] }) =>
     flaws.filter(({ expect }) => expect.length > 0).map((flaw) => ({ pattern: id, flaw })),
   );
 

@@ -3,9 +3,10 @@
 import type { ServiceInput } from '../../api/index.ts';
 import { defineService } from '../../api/wrappers.ts';
 import type { NodeFactory } from '../../harness/core/model/node.ts';
-import type { ClientFactory, Connection, Target } from '../../harness/core/model/target.ts';
+import type { ClientFactory, Connection } from '../../harness/core/model/target.ts';
 import type { Json, JsonObject, NodeId } from '../../harness/core/model/types.ts';
 import type { WorldFactory } from '../../harness/run/run.ts';
+import type { Target } from '../../targets/catalogue/flaws.ts';
 import { type Bridge, worldWithStubs } from './stub-nodes.ts';
 
 /**

@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import type { SuiteResult } from '../../api/index.ts';
 import { program } from '../../test/testing/program.ts';
 
-type ScenarioResult = SuiteResult['findings'][number]['flaws'][number];
+type ScenarioResult = SuiteResult['findings'][number]['tests'][number];
 export type Searched = NonNullable<ScenarioResult['search']>;
 
 interface Command {
@@ -45,5 +45,5 @@ export async function runCommand({ project, name, words, cli = [process.execPath
   if (!existsSync(file)) return { scenario: undefined, folder, log };
   const { findings, interrupted }: SuiteResult = JSON.parse(readFileSync(file, 'utf8'));
   if (interrupted) throw new Error('The run was interrupted.');
-  return { scenario: findings[0]?.flaws[0], folder, log };
+  return { scenario: findings[0]?.tests[0], folder, log };
 }

@@ -42,7 +42,7 @@ async function measureContainers(project: string, checkout: string, words: reado
   const cli = ['time', '-f', '%U %S', '-o', usage, process.execPath, join(checkout, 'dist/cli/main.js')] as const;
   const { scenario, folder, log } = await runCommand({ project, name: 'control', words, cli });
   if (scenario?.outcome !== 'PASS') throw new Error(`The control did not pass. See ${log}.`);
-  const { history } = readHistory(join(folder, String(scenario.fixed?.file)));
+  const { history } = readHistory(join(folder, String(scenario.shown?.file)));
   const minutes = history.endedAt / 60e9;
   const [user = 0, system = 0] = readFileSync(usage, 'utf8').split(' ').map(Number);
   const [leaderChanges, cpuSeconds] = [takeoversOf(history).length / minutes, (user + system) / minutes];

@@ -3,9 +3,11 @@
  * reference under the `severe` preset. The pattern is too slow for the default suite, so it is not part of the target.
  */
 import { progress } from '../../checkers/availability/progress.ts';
-import { definePattern, seconds } from '../../harness/core/model/define.ts';
-import type { Control, Target } from '../../harness/core/model/target.ts';
+import { seconds } from '../../harness/core/model/define.ts';
+import type { Control } from '../../harness/core/model/target.ts';
 import { presets } from '../../nemeses/presets.ts';
+import { definePattern } from '../../targets/catalogue/define.ts';
+import type { Target } from '../../targets/catalogue/flaws.ts';
 import { common } from '../../targets/mechanisms/consensus/patterns/scenario.ts';
 import { consensus } from '../../targets/mechanisms/consensus/patterns.ts';
 
@@ -33,7 +35,6 @@ export const stressPattern = definePattern({
   title: 'All faults at once',
   card: { section: 'Stress test', symptoms: 'None expected.' },
   worlds: ['sim'],
-  flaws: [],
   controls: [controlOf('register', 0), controlOf('append', 0), controlOf('register', 3), controlOf('append', 3)],
 });
 

@@ -137,7 +137,7 @@ export function historyOf({
   ];
   return {
     header: {
-      pitchpole: 1,
+      pitchpole: 2,
       target: 'test',
       world: 'sim',
       seed: 1,

@@ -4,13 +4,13 @@ import { dirname, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import type { Context } from '../../controller/context.ts';
 import { refuseForeign } from '../../controller/results/own-files.ts';
-import type { EvaluatedClaim } from '../../harness/core/model/experiments/claims.ts';
-import type { SuiteResult } from '../../harness/core/model/finding.ts';
 import { errorMessage, exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
-import { readSuite } from '../../harness/histories/store.ts';
 import { claimLines, errorLines, tallyText } from '../../reports/claims.ts';
 import { renderClaims } from '../../reports/html/render.ts';
+import { readSuite } from '../../targets/catalogue/read-suite.ts';
+import type { SuiteResult } from '../../targets/catalogue/results.ts';
 import { evaluate } from '../../targets/claims/evaluate.ts';
+import type { EvaluatedClaim } from '../../targets/claims/model.ts';
 import { type Row, readRows } from '../../targets/claims/rows.ts';
 
 interface Flags {

@@ -10,16 +10,35 @@
 import { Chalk, type ChalkInstance } from 'chalk';
 import type { Context } from '../../controller/context.ts';
 import { findPattern, openProject, type Project, type SelectedPattern, testNamed } from '../../controller/lookup.ts';
-import { flagsOf, overridesOf, resolveSettings } from '../../controller/options/options.ts';
-import { pointSettings } from '../../controller/options/restrictions.ts';
+import { flagsOf, overridesOf, pointSettings, resolveSettings } from '../../controller/options/options.ts';
 import { refuseNemeses, refuseWorkload } from '../../controller/options/validate-options.ts';
 import * as read from '../../controller/options/values.ts';
 import { provenanceOf } from '../../controller/results/provenance.ts';
 import { overwrite } from '../../controller/screen.ts';
-import { encodeDiskPoints } from '../../harness/core/codec/commands.ts';
+import { createPool, defaultWorkers } from '../../controller/suite/workers/pool.ts';
 import { counted, formatCount } from '../../harness/core/measure/format.ts';
-import type { Finding } from '../../harness/core/model/finding.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
+import { defined } from '../../harness/core/util/defined.ts';
+import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
+import { seedText } from '../../harness/core/util/random.ts';
+import { namesOf } from '../../harness/run/registry.ts';
+import { runOnce, type WorldFactory } from '../../harness/run/run.ts';
+import { type Overrides, runConfigOf } from '../../harness/run/run-config.ts';
+import { applicationIn } from '../../harness/service/actions/workload.ts';
+import { seedReplay } from '../../reports/replay-command.ts';
+import { paceText } from '../../reports/terminal/terminal.ts';
+import { selectionOf } from '../../reports/text.ts';
+import {
+  crashPointsOf,
+  type DiskPoint,
+  evenly,
+  kindOf,
+  type TriedPoint,
+  tryPoints,
+} from '../../targets/catalogue/disk-points/crash-points.ts';
+import { flipMoments, flipPointsOf } from '../../targets/catalogue/disk-points/flip-points.ts';
+import type { Finding } from '../../targets/catalogue/results.ts';
+import type { Pool } from '../../targets/catalogue/tasks.ts';
 import {
   inVariant,
   isPaired,
@@ -28,27 +47,7 @@ import {
   variantLabel,
   variantOf,
   variantsOf,
-} from '../../harness/core/test/test.ts';
-import { defined } from '../../harness/core/util/defined.ts';
-import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
-import { seedText } from '../../harness/core/util/random.ts';
-import { namesOf } from '../../harness/run/registry.ts';
-import { runOnce, type WorldFactory } from '../../harness/run/run.ts';
-import { type Overrides, runConfigOf } from '../../harness/run/run-config.ts';
-import { applicationIn } from '../../harness/service/actions/workload.ts';
-import {
-  crashPointsOf,
-  type DiskPoint,
-  evenly,
-  kindOf,
-  type TriedPoint,
-  tryPoints,
-} from '../../harness/suite/crash/crash-points.ts';
-import { flipMoments, flipPointsOf } from '../../harness/suite/crash/flip-points.ts';
-import { createPool, defaultWorkers, type Pool } from '../../harness/suite/workers/pool.ts';
-import { seedReplay } from '../../reports/replay-command.ts';
-import { paceText } from '../../reports/terminal/terminal.ts';
-import { selectionOf } from '../../reports/text.ts';
+} from '../../targets/catalogue/tests.ts';
 
 interface Flags {
   readonly flaw?: string;
@@ -132,7 +131,7 @@ export async function crash(context: Context, id: string, flags: Flags): Promise
       if (!context.signal.aborted) results.push(await crashVariant(context, project, pool, plan, variant));
     }
     const summaries = results.map((result) => summaryOf(plan, result));
-    const json = { pattern: id, flaw: test.name, seed: plan.seed, alone: plan.alone, ...encodeDiskPoints(summaries) };
+    const json = { pattern: id, flaw: test.name, seed: plan.seed, alone: plan.alone, variants: summaries };
     context.stdout.write(settings.json ? `${JSON.stringify(json, null, 2)}\n` : crashText(context, plan, summaries));
     if (context.signal.aborted) return exitCodes.interrupted;
     return summaries.some(({ variant, failed }) => variant === 'fixed' && failed > 0) ? 1 : 0;
@@ -273,7 +272,7 @@ function linesOf(summary: Summary, { test, flipsBits }: Plan, chalk: ChalkInstan
   const amount = amountOf(summary, flipsBits);
   const mark = failed > 0 ? chalk.red('✕') : unknown > 0 || tried === 0 ? chalk.yellow('?') : chalk.green('✓');
   const verdict = failed > 0 ? chalk.red(`${formatCount(failed)} failed`) : 'none failed';
-  const name = !isPaired(test) ? '' : `${variant === 'flawed' ? 'buggy' : 'fixed'}  `;
+  const name = !isPaired(test) ? '' : `${variant}  `;
   return [
     ` ${mark} ${name}${amount}${tried === 0 ? '' : `: ${verdict}`}`,
     ...groups.flatMap((group) => [

@@ -6,7 +6,6 @@ import { openProject } from '../../controller/lookup.ts';
 import { noSuch } from '../../controller/options/values.ts';
 import type { Registry } from '../../controller/registry.ts';
 import { otherContainersOf } from '../../harness/core/client-program/model.ts';
-import type { Target } from '../../harness/core/model/target.ts';
 import type { WorldKind } from '../../harness/core/model/types.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
 import { findCompose } from '../../harness/worlds/compose/resolve/docker-compose.ts';
@@ -16,6 +15,7 @@ import { recipesOf } from '../../harness/worlds/docker/images/images.ts';
 import { openHost } from '../../harness/worlds/sim/linux/host.ts';
 import { loadNative } from '../../harness/worlds/sim/lockstep/native.ts';
 import { findPostgres, findRedis, type ServerBinary } from '../../harness/worlds/sim/lockstep/requirements.ts';
+import type { Target } from '../../targets/catalogue/flaws.ts';
 import { loadFaultFindings, staticFaultFindings } from '../faults.ts';
 
 interface Flags {

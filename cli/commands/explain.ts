@@ -10,11 +10,11 @@ import { allOrNothing, races } from '../../harness/applications/points/flow-test
 import { nemesesOf } from '../../harness/core/faults/fault-plan.ts';
 import { guaranteeOf } from '../../harness/core/test/anomalies.ts';
 import { guarantees } from '../../harness/core/test/guarantees.ts';
-import { isPaired, type Test, testsOf } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { configFlags, shellWord } from '../../harness/core/util/shell.ts';
 import { wrap } from '../../reports/terminal/wrap.ts';
 import { documentationText } from '../../reports/text.ts';
+import { isPaired, type Test, testsOf } from '../../targets/catalogue/tests.ts';
 import { contracts } from '../../workloads/contracts/index.ts';
 import { testabilityOf } from '../../workloads/contracts/parts/testability.ts';
 import { isBuiltIn, type Kind, ownCheckerText, readReference } from '../help/reference.ts';
@@ -174,7 +174,7 @@ function testLines(
     return [
       ...head,
       ...row('expected', 'passes'),
-      `  run:      ${pattern.flaws.length === 0 ? command('run', ...selection) : replay()}`,
+      `  run:      ${(pattern.flaws ?? []).length === 0 ? command('run', ...selection) : replay()}`,
     ];
   }
   const { switches, expect, documentation } = flaw;

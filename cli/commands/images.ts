@@ -4,11 +4,12 @@ import type { Context } from '../../controller/context.ts';
 import { openProject } from '../../controller/lookup.ts';
 import { noSuch } from '../../controller/options/values.ts';
 import { formatDuration } from '../../harness/core/measure/format.ts';
-import type { ImageRecipe, Target } from '../../harness/core/model/target.ts';
+import type { ImageRecipe } from '../../harness/core/model/target.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
 import { connectEngine, type Engine, requireEngine } from '../../harness/worlds/docker/engine/engine.ts';
 import { removeImage, type StoredImage, storedImages } from '../../harness/worlds/docker/images/image-store.ts';
 import { recipesOf, targetImage } from '../../harness/worlds/docker/images/images.ts';
+import type { Target } from '../../targets/catalogue/flaws.ts';
 
 interface Flags {
   readonly json?: boolean;

@@ -5,11 +5,11 @@ import type { Registry } from '../../controller/build-registry.ts';
 import type { Context } from '../../controller/context.ts';
 import { openProject, warnOfUnknownKeys } from '../../controller/lookup.ts';
 import { choice } from '../../controller/options/values.ts';
-import { patternsOf } from '../../harness/core/matrix/fault-matrix.ts';
-import type { FailurePattern, Target } from '../../harness/core/model/target.ts';
-import { testsOf } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import type { presets as presetPlans } from '../../nemeses/presets.ts';
+import type { FailurePattern, Target } from '../../targets/catalogue/flaws.ts';
+import { patternsOf } from '../../targets/catalogue/matrix/fault-matrix.ts';
+import { testsOf } from '../../targets/catalogue/tests.ts';
 import { firstSentence, isBuiltIn, ownCheckerText, readReference } from '../help/reference.ts';
 
 interface Flags {
@@ -75,7 +75,7 @@ const targetData = ({ name, kind, label, untested, worlds, defaultNodes, referen
   patterns: patterns.map(patternData),
 });
 
-const patternData = ({ id, title, worlds, flaws }: FailurePattern) => ({
+const patternData = ({ id, title, worlds, flaws = [] }: FailurePattern) => ({
   id,
   title,
   worlds,

@@ -12,19 +12,19 @@ import { resolveSettings } from '../../controller/options/options.ts';
 import * as read from '../../controller/options/values.ts';
 import { refuseForeign } from '../../controller/results/own-files.ts';
 import { overwrite } from '../../controller/screen.ts';
+import { defaultWorkers } from '../../controller/suite/workers/pool.ts';
 import { counted } from '../../harness/core/measure/format.ts';
-import { type MutantResult, type MutationResult, scoreOf } from '../../harness/core/model/experiments/mutants.ts';
-import type { Target } from '../../harness/core/model/target.ts';
 import { hasNodeCode } from '../../harness/core/model/target-kinds.ts';
 import { exitCodes, HarnessError, inconclusiveExitCode } from '../../harness/core/util/errors.ts';
-import { mutationFile, saveMutation } from '../../harness/histories/mutations.ts';
-import { type Entry, ownFolder } from '../../harness/mutate/build.ts';
-import { type MutateOptions, type MutateProgress, mutate as mutateTarget } from '../../harness/mutate/mutate.ts';
-import { defaultWorkers } from '../../harness/suite/workers/pool.ts';
 import { renderMutants } from '../../reports/html/render.ts';
 import { mutantsText } from '../../reports/terminal/mutants.ts';
 import { paceText } from '../../reports/terminal/terminal.ts';
+import type { Target } from '../../targets/catalogue/flaws.ts';
 import { compositions } from '../../targets/compositions/index.ts';
+import { type Entry, ownFolder } from '../../targets/mutate/build.ts';
+import { type MutateOptions, type MutateProgress, mutate as mutateTarget } from '../../targets/mutate/mutate.ts';
+import { type MutantResult, type MutationResult, scoreOf } from '../../targets/mutate/results.ts';
+import { mutationFile, saveMutation } from '../../targets/mutate/stored.ts';
 import { type ChangedLines, changedLines } from '../changed-lines.ts';
 
 interface Flags {

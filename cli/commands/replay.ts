@@ -30,24 +30,23 @@ import {
   worldFlags,
 } from '../../controller/running/simulated-services.ts';
 import { slowProgress } from '../../controller/screen.ts';
-import { lineageOf } from '../../harness/core/codec/header.ts';
-import { encodeRun } from '../../harness/core/codec/results.ts';
 import { stoppedNote } from '../../harness/core/faults/malfunction.ts';
 import { storedRoundsOf } from '../../harness/core/measure/episodes.ts';
-import type { Finding, RunResult } from '../../harness/core/model/finding.ts';
 import { isOfOtherRelease } from '../../harness/core/model/release.ts';
-import type { Target } from '../../harness/core/model/target.ts';
 import type { History, WorldKind } from '../../harness/core/model/types.ts';
-import { mustPass, variantLabel, variantOf } from '../../harness/core/test/test.ts';
+import { fileLabelOf, mustPass } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { inconclusiveExitCode } from '../../harness/core/util/errors.ts';
 import { historyName, readHistory } from '../../harness/histories/store.ts';
+import { limitCost, noEffort } from '../../harness/loop/search/cost.ts';
 import { injectedOf } from '../../harness/run/cross-backend-replay.ts';
-import { findTest } from '../../harness/run/registry.ts';
 import type { Origin } from '../../harness/run/replay.ts';
 import { type Overrides, withKnown } from '../../harness/run/run-config.ts';
-import { findingOfRuns } from '../../harness/suite/results/single-runs.ts';
-import { createBudget, noEffort } from '../../harness/suite/trials/budget.ts';
+import { findTest } from '../../targets/catalogue/find-test.ts';
+import type { Target } from '../../targets/catalogue/flaws.ts';
+import type { Finding, RunResult } from '../../targets/catalogue/results.ts';
+import { findingOfRuns } from '../../targets/catalogue/single-runs.ts';
+import { variantLabel, variantOf } from '../../targets/catalogue/tests.ts';
 import type { BreakFlags } from '../replay/breakpoint.ts';
 import { openCallLog } from '../replay/call-log.ts';
 import { episodeToRepeat, noEpisodes, playingStored } from '../replay/episode.ts';
@@ -79,7 +78,7 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   const stored = existsSync(path) ? readHistory(path).history : undefined;
   if (stored !== undefined) refuseOtherScenario(stored.header, flags.scenario);
   const opened = await withCommand(context, configured, what, stored, flags.compose);
-  const recorded = stored && findTest(opened.registry, lineageOf(stored.header));
+  const recorded = stored && findTest(opened.registry, stored.header);
   if (stored && recorded) context.stderr.write(describeOtherRelease(stored, recorded.test.scenario));
   if (stored !== undefined && recorded?.test.kind === 'points') {
     if (flags.episode !== undefined) throw noEpisodes(recorded.pattern.id);
@@ -174,7 +173,7 @@ async function replayOnce(context: Context, { what, stored, opened, asked }: Rep
     ],
     replay: () => ({ flags: replayFlags, provenance: provenance ?? clusters?.provenanceOf(pattern.id) }),
   };
-  const file = historyName(pattern, test, variantOf(test));
+  const file = historyName(pattern, test, fileLabelOf(test));
   let digest = '';
   let differences: readonly string[] = [];
   const { result, folder, paths, exitCode } = await publish(context, request, async ({ store, signal }) => {
@@ -188,7 +187,7 @@ async function replayOnce(context: Context, { what, stored, opened, asked }: Rep
     const probes = {
       ...defined({ createWorld: clusters?.createWorld ?? breakpoint?.createWorld, sink: breakpoint?.onLine, callLog }),
       // A node that has kept a trial busy would do so again.
-      ...(stored?.events.some(({ name }) => name === stoppedNote) && { watchEvents: createBudget(noEffort).watch }),
+      ...(stored?.events.some(({ name }) => name === stoppedNote) && { watchEvents: limitCost(noEffort).watch }),
     };
     const { run, ...played } = await play({ store, file, options, probes, stored, check, log });
     ({ digest, differences } = played);
@@ -225,7 +224,7 @@ async function replayOnce(context: Context, { what, stored, opened, asked }: Rep
   const used = describeProvenance([history?.header]);
   context.stdout.write(
     flags.json
-      ? `${JSON.stringify({ ...encodeRun(run), ...details }, null, 2)}\n`
+      ? `${JSON.stringify({ ...run, ...details }, null, 2)}\n`
       : replayText(context, { ...run, ...details }, variantLabel(test), finding, used),
   );
   if (stored && isOfOtherRelease(stored.header) && run.valid === 'unknown' && !result.interrupted)

@@ -10,9 +10,10 @@ import { refuseForeign, reservedIn } from '../../controller/results/own-files.ts
 import { writeReportFiles } from '../../controller/results/reporting.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { addToManifest } from '../../harness/histories/retention.ts';
-import { latestRun, readSuite } from '../../harness/histories/store.ts';
+import { latestRun } from '../../harness/histories/store.ts';
 import { appName } from '../../reports/html/assets.ts';
 import { pageName } from '../../reports/model.ts';
+import { readSuite } from '../../targets/catalogue/read-suite.ts';
 import { withOmitted } from '../regenerate.ts';
 
 interface Flags {

@@ -8,9 +8,9 @@ import { resolveSettings } from '../../controller/options/options.ts';
 import * as read from '../../controller/options/values.ts';
 import { withoutOtherShards } from '../../controller/results/reporting.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
-import { readSuite } from '../../harness/histories/store.ts';
 import { findResultsFolders } from '../../reports/server/folders.ts';
 import { createRunServer } from '../../reports/server/server.ts';
+import { readSuite } from '../../targets/catalogue/read-suite.ts';
 
 interface Flags {
   readonly out?: string;

@@ -21,29 +21,30 @@ import { differences } from '../../controller/results/provenance.ts';
 import { publish, type Request } from '../../controller/results/publish.ts';
 import { worldFlags } from '../../controller/running/simulated-services.ts';
 import { overwrite } from '../../controller/screen.ts';
-import { encodeVariant } from '../../harness/core/codec/commands.ts';
 import { storedRoundsOf } from '../../harness/core/measure/episodes.ts';
 import { seconds } from '../../harness/core/model/define.ts';
-import { type Finding, pointOfNoReturn, type ShrunkRun } from '../../harness/core/model/finding.ts';
+import { pointOfNoReturn, type ShrunkRun } from '../../harness/core/model/finding.ts';
 import { hasNodeCode, isSystem } from '../../harness/core/model/target-kinds.ts';
 import type { History } from '../../harness/core/model/types.ts';
 import { relevantNames } from '../../harness/core/test/known.ts';
-import { expects, inVariant, mustPass, type Test, variantOf } from '../../harness/core/test/test.ts';
+import { expects, fileLabelOf, mustPass } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
 import { historyName, readHistory } from '../../harness/histories/store.ts';
-import type { NamedTest } from '../../harness/run/registry.ts';
-import { originOf } from '../../harness/run/replay.ts';
+import { futuresOf } from '../../harness/loop/shrink/futures.ts';
+import { drawnSettings, runScript } from '../../harness/loop/shrink/seeded-script.ts';
+import { shrink as shrinkRun } from '../../harness/loop/shrink/shrink.ts';
+import { storedRun } from '../../harness/loop/stored-run.ts';
 import { type FullRunResult, type RunConfig, runOnce } from '../../harness/run/run.ts';
 import { changesOf, runConfigOf, scenarioOf } from '../../harness/run/run-config.ts';
-import { findingOfRuns } from '../../harness/suite/results/single-runs.ts';
-import { storedRun } from '../../harness/suite/runners/stored-run.ts';
-import { futuresOf } from '../../harness/suite/shrink/futures.ts';
-import { drawnSettings, runScript } from '../../harness/suite/shrink/seeded-script.ts';
-import { shrink as shrinkRun } from '../../harness/suite/shrink/shrink.ts';
 import { storedReplay } from '../../reports/replay-command.ts';
+import type { NamedTest } from '../../targets/catalogue/find-test.ts';
+import { originOf } from '../../targets/catalogue/find-test.ts';
+import type { Finding } from '../../targets/catalogue/results.ts';
+import { findingOfRuns } from '../../targets/catalogue/single-runs.ts';
+import { inVariant, type Test, variantOf } from '../../targets/catalogue/tests.ts';
 import { type ShrinkSummary, shrinkText } from '../output/shrink-text.ts';
 import { shrinkSteps } from '../replay/shrink-steps.ts';
 import { storedHistory } from '../stored-history.ts';
@@ -126,7 +127,9 @@ export async function shrink(context: Context, what: string, flags: Flags): Prom
       return { ...(await storedRun(store, file, perform)), replayFile: resolve(store.folder, file) };
     };
     const small = await stored('shrunk', ({ sink, logs }) => runScript(setup, seeded, sink, logs));
-    const full = await stored(variant, ({ sink, logs }) => runOnce({ ...config, sink, logs, messages: true }));
+    const full = await stored(fileLabelOf(test), ({ sink, logs }) =>
+      runOnce({ ...config, sink, logs, messages: true }),
+    );
     if (isService && (small.hash !== shrunk.run.hash || full.hash !== run.hash)) throw notDeterministic(pattern.id);
     const failedAt = small.verdicts.flatMap(({ anomalies }) => anomalies).find(({ name }) => name === anomaly)?.at;
     const futures =
@@ -147,7 +150,7 @@ export async function shrink(context: Context, what: string, flags: Flags): Prom
   const file = small.replayFile as string;
   const summary: ShrinkSummary = {
     anomaly,
-    variant,
+    ...defined({ label: test.label }),
     seed: seeded.seed,
     before,
     after: { operations: seeded.script.operations.length, faults: seeded.schedule.length, nodes: seeded.nodes },
@@ -163,11 +166,7 @@ export async function shrink(context: Context, what: string, flags: Flags): Prom
     ),
   };
   const { stdout } = context;
-  stdout.write(
-    flags.json
-      ? `${JSON.stringify(encodeVariant(summary), null, 2)}\n`
-      : shrinkText(summary, shrunk.run, stdout.colors),
-  );
+  stdout.write(flags.json ? `${JSON.stringify(summary, null, 2)}\n` : shrinkText(summary, shrunk.run, stdout.colors));
   return signal.aborted ? exitCodes.interrupted : 0;
 }
 
@@ -195,7 +194,6 @@ async function fromFile({ stderr }: Context, { registry }: Project, { header }: 
   const scenario = { ...scenarioOf(origin.test, 'sim', overrides), nodes: header.nodes.length };
   const original = await simulate({
     ...origin,
-    variant: variantOf(origin.test),
     world: 'sim',
     scenario,
     registries: registry,
@@ -216,7 +214,7 @@ async function fromPattern(
   const chosen = findPattern(registry, id);
   const test = inVariant(
     testNamed(chosen, flags.scenario ?? flags.flaw),
-    read.variant('fixed')(flags.variant ?? 'flawed', '--variant'),
+    read.variant('fixed')(flags.variant ?? 'buggy', '--variant'),
   );
   const config = { ...runConfigOf({ ...chosen, test }, 'sim'), registries: registry };
   if (flags.seed !== undefined) return simulate({ ...config, seed: read.seed(flags.seed, '--seed') });

@@ -11,10 +11,22 @@ import { refuseNemeses } from '../../controller/options/validate-options.ts';
 import * as read from '../../controller/options/values.ts';
 import { publish, type Request } from '../../controller/results/publish.ts';
 import { overwrite } from '../../controller/screen.ts';
+import { createPool, defaultWorkers } from '../../controller/suite/workers/pool.ts';
 import { formatCount } from '../../harness/core/measure/format.ts';
-import type { StabilityField, StabilityMap } from '../../harness/core/model/experiments/stability.ts';
-import type { RunResult } from '../../harness/core/model/finding.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
+import { fileLabelOf } from '../../harness/core/test/test.ts';
+import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
+import { seedText } from '../../harness/core/util/random.ts';
+import { historyName } from '../../harness/histories/store.ts';
+import { storedRun } from '../../harness/loop/stored-run.ts';
+import { namesOf } from '../../harness/run/registry.ts';
+import { runOnce } from '../../harness/run/run.ts';
+import { type Overrides, runConfigOf, scenarioOf } from '../../harness/run/run-config.ts';
+import { durationText } from '../../reports/text.ts';
+import type { RunResult } from '../../targets/catalogue/results.ts';
+import { findingOfRuns } from '../../targets/catalogue/single-runs.ts';
+import { mapStability, triggerFor, triggerOf, warmUp } from '../../targets/catalogue/stability/measure.ts';
+import type { StabilityField, StabilityMap } from '../../targets/catalogue/stability/model.ts';
 import {
   inVariant,
   type Test,
@@ -23,17 +35,7 @@ import {
   variantLabel,
   variantOf,
   variantsOf,
-} from '../../harness/core/test/test.ts';
-import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
-import { seedText } from '../../harness/core/util/random.ts';
-import { historyName } from '../../harness/histories/store.ts';
-import { runOnce } from '../../harness/run/run.ts';
-import { type Overrides, runConfigOf, scenarioOf } from '../../harness/run/run-config.ts';
-import { findingOfRuns } from '../../harness/suite/results/single-runs.ts';
-import { storedRun } from '../../harness/suite/runners/stored-run.ts';
-import { mapStability, triggerFor, triggerOf, warmUp } from '../../harness/suite/stability.ts';
-import { createPool, defaultWorkers } from '../../harness/suite/workers/pool.ts';
-import { durationText } from '../../reports/text.ts';
+} from '../../targets/catalogue/tests.ts';
 
 interface Flags {
   readonly flaw?: string;
@@ -79,8 +81,7 @@ export async function stability(context: Context, what: string, flags: Flags): P
   context.signal.addEventListener('abort', stop);
   try {
     const map = await mapStability(pool, {
-      base: { target: chosen.target.name, pattern: chosen.pattern.id, test: test.name, overrides },
-      variants,
+      bases: variants.map((variant) => ({ ...namesOf({ ...chosen, test: inVariant(test, variant) }), overrides })),
       seed,
       trigger,
       longest,
@@ -121,7 +122,7 @@ function choose(project: Project, what: string, name: string | undefined): { cho
     return { chosen, test: testNamed(chosen, name) };
   }
   const all = target.patterns.flatMap((pattern) =>
-    pattern.flaws.map((flaw) => ({ chosen: { target, pattern }, flaw })),
+    (pattern.flaws ?? []).map((flaw) => ({ chosen: { target, pattern }, flaw })),
   );
   const collapses = ({ flaw }: (typeof all)[number]): boolean =>
     name === undefined ? flaw.expect.some((anomaly) => collapseAnomalies.includes(anomaly)) : flaw.name === name;
@@ -170,7 +171,7 @@ async function writeReport(context: Context, project: Project, shown: ReportOpti
     const runs: Partial<Record<VariantName, RunResult>> = {};
     for (const variant of variants) {
       const config = runConfigOf({ ...chosen, test: inVariant(test, variant) }, 'sim', changed);
-      runs[variant] = await storedRun(store, historyName(chosen.pattern, test, variant), ({ sink }) =>
+      runs[variant] = await storedRun(store, historyName(chosen.pattern, test, fileLabelOf(config.test)), ({ sink }) =>
         runOnce({ ...config, seed, registries: project.registry, sink }),
       );
     }
@@ -193,7 +194,7 @@ function stabilityText(
   const options = Object.entries(map.trigger.options).map(([name, value]) => `${name} ${String(value)}`);
   const lines = [
     `${chalk.bold(pattern.id)} · ${test.name} · seed ${seedText(seed)} · trigger: ${[map.trigger.nemesis, ...options].join(', ')}`,
-    ...(['flawed', 'fixed'] as const).flatMap((variant) => gridOf(test, variant, map, chalk)),
+    ...(['buggy', 'fixed'] as const).flatMap((variant) => gridOf(test, variant, map, chalk)),
     '',
     `${glyphs.back} goodput recovered   ${glyphs.away} not recovered ${durationText(map.watched)} after the trigger   ${glyphs.overloaded} overloaded even without the trigger`,
     ...(report === undefined ? [] : [`report  ${report}`]),

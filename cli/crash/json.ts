@@ -1,13 +1,13 @@
 /** The format of `pitchpole crash <service> --json`. */
 
 import type { Coverage } from '../../harness/applications/points/learn/coverage.ts';
-import type { Finding, RunResult, SuiteResult } from '../../harness/core/model/finding.ts';
 import type { Validity } from '../../harness/core/model/verdict.ts';
 import type { Outcome } from '../../harness/core/test/outcome.ts';
 import type { Sweep } from '../../harness/core/test/points.ts';
 import { pageOf } from '../../reports/model.ts';
 import { pointReplay } from '../../reports/replay-command.ts';
 import { doubtsOf } from '../../reports/terminal/points.ts';
+import type { Finding, RunResult, SuiteResult } from '../../targets/catalogue/results.ts';
 
 export interface CrashResult extends Pick<Sweep, 'partial' | 'points' | 'notes'>, Pick<Finding, 'accepted'> {
   readonly service: string;

@@ -4,10 +4,10 @@ import type { Project, SelectedPattern } from '../../controller/lookup.ts';
 import { type ResolvedSettings, resolveSettings, type SettingName, table } from '../../controller/options/options.ts';
 import { runSelection } from '../../controller/running/run.ts';
 import { crashPoints } from '../../harness/applications/points/crash-test.ts';
-import type { Target } from '../../harness/core/model/target.ts';
 import type { WorldKind } from '../../harness/core/model/types.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
+import type { Target } from '../../targets/catalogue/flaws.ts';
 import { crashJson } from './json.ts';
 
 const defaultSeed = 1;

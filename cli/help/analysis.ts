@@ -10,7 +10,7 @@ const at = option(
   '--at <moment>',
   'Stop at a simulated time such as 2.5s, a step such as step7, or an operation such as op17 (default: the violation)',
 );
-const storedHistory = '.pitchpole/runs/20260101-120000/consensus-split-brain.stale-read.flawed.jsonl';
+const storedHistory = '.pitchpole/runs/20260101-120000/consensus-split-brain.stale-read.buggy.jsonl';
 
 export const debugCommands: Commands = {
   replay: {

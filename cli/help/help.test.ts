@@ -47,7 +47,7 @@ describe('--help', () => {
   });
 
   it.each(['buggy', 'flawed'])('`--variant %s` selects the buggy variant', async (name) => {
-    expect(await output(`run --variant ${name} --show-config`)).toMatch(/^variant +flawed +flag$/m);
+    expect(await output(`run --variant ${name} --show-config`)).toMatch(/^variant +buggy +flag$/m);
   });
 
   it("shows Maelstrom's flags only for `test`, but `run` still accepts them", async () => {

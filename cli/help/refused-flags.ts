@@ -1,6 +1,6 @@
 /** Lists the flags that each kind of test and each world refuses, for the help of `run`. */
-import { longFlagOf } from '../../controller/options/options.ts';
-import { programSettings, type Scope, settingsNotFor } from '../../controller/options/restrictions.ts';
+import { longFlagOf, programSettings, settingsNotFor } from '../../controller/options/options.ts';
+import type { Scope } from '../../controller/options/restrictions.ts';
 import type { HelpTable } from './command.ts';
 
 const titles: Readonly<Record<Scope, string>> = {
@@ -14,6 +14,8 @@ const titles: Readonly<Record<Scope, string>> = {
   load: 'Tests under load: the other tests of a service, and most built-in patterns',
   steps: 'Built-in patterns that play a scenario, such as `vitess/reshard`',
   configuration: 'The test of a configuration, with --system-config',
+  'steps-file': 'A steps file',
+  'resumed-run': 'A run with --resume',
   docker: 'Any test on containers',
   sim: 'Any test in the simulator',
   'simulated-service': 'A service in the simulator',

@@ -1,42 +1,33 @@
 /** The commands that create and run tests, and those that show and prepare what can be run. */
 
 import type { Option } from 'commander';
-import { type Help, optionsOf, type SettingName, table } from '../../controller/options/options.ts';
-import { pointSettings } from '../../controller/options/restrictions.ts';
+import {
+  type Help,
+  optionsOf,
+  type SettingName,
+  settingNames,
+  settingsNotFor,
+  table,
+} from '../../controller/options/options.ts';
 import { type Commands, compose, config, json, option, repeatable, settings } from './command.ts';
 import { runScreen } from './first-screens.ts';
 import { refusedFlags } from './refused-flags.ts';
 import { unsupportedOptions } from './unsupported-flags.ts';
 
-const allSettings = Object.keys(table) as SettingName[];
-
 /** A setting under its heading. A hidden one is still accepted. */
 const grouped = (name: SettingName, isHidden: boolean, help?: Help): Option[] =>
   optionsOf(name, help).map((flag) => flag.helpGroup(`${table[name].group}:`).hideHelp(flag.hidden || isHidden));
 
+const hiddenInTest: readonly SettingName[] = ['image', 'keepCluster', 'offline', 'allowAddress'];
 /** The settings that `test` does not have. Its `-w` is the workload, as in Maelstrom. */
 const notInTest: readonly SettingName[] = [
   'world',
   'workload',
-  'grep',
-  'scenario',
-  'search',
-  'shrinkFor',
-  'skipCoverage',
-  'guided',
-  'variant',
-  'set',
   'systemConfig',
   'workers',
   'bail',
-  'shard',
-  'lastFailed',
-  'repeat',
-  'against',
-  'build',
-  ...pointSettings,
+  ...settingsNotFor('process').filter((name) => !hiddenInTest.includes(name)),
 ];
-const hiddenInTest: readonly SettingName[] = ['image', 'keepCluster', 'offline', 'allowAddress'];
 
 const helpInTest: Partial<Record<SettingName, Help>> = {
   duration: {
@@ -127,7 +118,7 @@ export const testCommands: Commands = {
       compose,
       option('--show-config', 'Print the value and origin of every setting, and exit'),
       option('--resume [run]', 'Continue an interrupted simulator run (default: the latest one)'),
-      ...allSettings.flatMap((name) => grouped(name, table[name].group === 'Maelstrom programs')),
+      ...settingNames.flatMap((name) => grouped(name, table[name].group === 'Maelstrom programs')),
     ],
     table: refusedFlags,
     firstScreen: runScreen,
@@ -157,7 +148,7 @@ export const maelstromCommands: Commands = {
       option('-w, --workload <name>', 'Use this workload, such as echo, broadcast or kafka (default: lin-kv)'),
       ...optionsOf('bin', { fallbackText: 'none, required' }),
       config,
-      ...allSettings
+      ...settingNames
         .filter((name) => name !== 'bin' && !notInTest.includes(name))
         .flatMap((name) => grouped(name, hiddenInTest.includes(name), helpInTest[name])),
       // These are parsed only so that the error can name an alternative.

@@ -28,6 +28,10 @@ const laterEvidence: readonly Evidence[] = [
     what: 'whether each answer of `acquire` with further fields was a grant',
     isMissedBy: (checker, history) => rulesOnGrants.includes(checker) && hasAmbiguousGrants(history),
   },
+  {
+    what: 'the longest lease',
+    isMissedBy: (checker, { header }) => checker === 'leases' && header.facts === undefined,
+  },
 ];
 
 export function checkStored(checker: Checker, history: History): Verdict {

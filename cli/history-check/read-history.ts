@@ -100,7 +100,7 @@ function historyOf(
   }
   return {
     header: {
-      pitchpole: 1,
+      pitchpole: 2,
       target: file,
       world: 'sim',
       seed: 0,

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { historyOf, ok } from '../../checkers/lib/history.fixture.ts';
 import { defineService } from '../../harness/assembly/define-service.ts';
-import type { Definitions } from '../../harness/config.ts';
 import type { HistoryHeader } from '../../harness/core/model/types.ts';
 import { always } from '../../harness/service/invariants/invariant.ts';
+import type { Definitions } from '../../targets/catalogue/definitions.ts';
 import '../../targets/catalogue.ts';
 import { buildRegistry } from '../../controller/build-registry.ts';
 import { redis } from '../../targets/systems/redis/patterns.ts';
@@ -23,7 +23,7 @@ import { registryWithTest } from './stored-test.ts';
 it('a failing history of a built-in pattern is invalid also with `builtIn: false`', async () => {
   const folder = folderWith({ 'own.mjs': 'export default { builtIn: false };' });
   await runCli(folder, ['run', 'lock/starvation', '--seed', '1', '--seeds', '1', '--workers', '0', '--results', 'out']);
-  const file = readdirSync(join(folder, 'out')).find((name) => name.includes('.flawed.jsonl'));
+  const file = readdirSync(join(folder, 'out')).find((name) => name.includes('.buggy.jsonl'));
   expect(await runCli(folder, ['check', `out/${file}`, '--config', 'own.mjs'])).toMatchObject({ code: 1 });
 });
 
@@ -48,7 +48,7 @@ const run = { target: 'shop', pattern: shop.patterns[0]?.id ?? '', workload: sho
 
 it.each([
   ['the test shop/', [], run],
-  ['(renamed)', [shop], { ...run, flaw: 'renamed' }],
+  ['(renamed)', [shop], { ...run, test: 'renamed' }],
   ['`paid`', [shopWith('other')], run],
   ['`unread`', [shop], { ...run, checkers: ['paid', 'unread'] }],
 ])("a service's history is unknown without %s", async (name, targets, header) => {
@@ -58,10 +58,10 @@ it.each([
 
 it.each([
   ['paid', run],
-  ['paid', { ...run, pattern: 'shop/crash-points', flaw: 'crash-points' }],
+  ['paid', { ...run, pattern: 'shop/crash-points', test: 'crash-points' }],
   [
     'crashes',
-    { target: 'program', pattern: 'program/echo', flaw: 'echo', workload: 'echo', world: 'process' as const },
+    { target: 'program', pattern: 'program/echo', test: 'echo', workload: 'echo', world: 'process' as const },
   ],
 ])('finds the checker %s of a service, a crash test and a program (%#)', async (name, header) => {
   const names = Object.keys(await verdictsOf({ targets: [shop] }, header));

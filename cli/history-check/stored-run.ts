@@ -1,17 +1,16 @@
 /** Checks one of pitchpole's own histories with the checkers of its run. If one of them is not defined here, it cannot be valid. */
 
 import { linearizable } from '../../checkers/consistency/linearizable.ts';
-import { lineageOf } from '../../harness/core/codec/header.ts';
 import { excludingMalfunction } from '../../harness/core/faults/malfunction.ts';
 import type { Workload } from '../../harness/core/model/target.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import type { History } from '../../harness/core/model/types.ts';
 import { abstained, type Checker, unknown, type Verdict } from '../../harness/core/model/verdict.ts';
-import { testsOf } from '../../harness/core/test/test.ts';
-import { findTest, type Registry } from '../../harness/run/registry.ts';
 import { checkersOf, scenarioOf } from '../../harness/run/run-config.ts';
 import { servingVerdicts } from '../../harness/run/vacuity/vacuity.ts';
 import { applicationIn } from '../../harness/service/actions/workload.ts';
+import { findTest, type Registry } from '../../targets/catalogue/find-test.ts';
+import { testsOf } from '../../targets/catalogue/tests.ts';
 import { checkStored } from './older-histories.ts';
 
 /** As in a run, the verdict is unknown if almost no operation succeeded. */
@@ -19,8 +18,7 @@ export function checkStoredRun(history: History, registry: Registry): readonly V
   const { header } = history;
   const target = registry.targets[header.target];
   const first = target?.patterns.filter(({ id }) => id === header.pattern).flatMap(testsOf)[0];
-  const lineage = lineageOf(header);
-  const test = lineage.test === undefined ? first : findTest(registry, lineage)?.test;
+  const test = header.test === undefined ? first : findTest(registry, header)?.test;
   const scenario = test && scenarioOf(test, header.world);
   const { workloadOptions = scenario?.workloadOptions ?? {} } = header;
   const workload = registry.workloads[header.workload];
@@ -32,7 +30,7 @@ export function checkStoredRun(history: History, registry: Registry): readonly V
   // A history that another tool wrote names no pattern, and is checked against its workload or model.
   const lacksTest = header.pattern !== undefined && (test === undefined || workload === undefined);
   const missing = lacksTest
-    ? [`the test ${header.pattern}${lineage.test === undefined ? '' : ` (${lineage.test})`}`]
+    ? [`the test ${header.pattern}${header.test === undefined ? '' : ` (${header.test})`}`]
     : missingNames(history, workload, checkers);
   const because = `not checked completely: the config file does not define ${missing.join(', ')}. Pass the one that produced this history with --config, or check only a model with --model`;
   return excludingMalfunction(history, (part) => [

@@ -3,11 +3,10 @@
 import { buildRegistry, loadBuiltInTargets, type Registry } from '../../controller/build-registry.ts';
 import { type Project, withNodes } from '../../controller/lookup.ts';
 import type { RecordedConfig } from '../../harness/configuration/configure.ts';
-import { lineageOf } from '../../harness/core/codec/header.ts';
-import type { Target } from '../../harness/core/model/target.ts';
 import type { HistoryHeader } from '../../harness/core/model/types.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
-import { findTest } from '../../harness/run/registry.ts';
+import { findTest } from '../../targets/catalogue/find-test.ts';
+import type { Target } from '../../targets/catalogue/flaws.ts';
 import { ownProgram } from '../../targets/programs/program.ts';
 
 /**
@@ -17,15 +16,14 @@ import { ownProgram } from '../../targets/programs/program.ts';
  */
 export async function registryWithTest(project: Project, header: HistoryHeader, folder: string): Promise<Registry> {
   const { registry } = withNodes(project, header.nodes.length);
-  if (header.pattern === undefined || findTest(registry, lineageOf(header)) !== undefined) return registry;
+  if (header.pattern === undefined || findTest(registry, header) !== undefined) return registry;
   const withTarget = (target: Target): Registry => ({ ...registry, targets: { [target.name]: target } });
   if (header.world === 'process') return withTarget(ownProgram('', header.workload).target);
   // The config file may leave out or replace the built-in targets.
   const builtIn = buildRegistry({}, await loadBuiltInTargets(true));
   const base = builtIn.targets[header.target] ?? registry.targets[header.target];
   const recorded = header.variant.systemConfig as RecordedConfig | undefined;
-  if (base === undefined || recorded === undefined)
-    return findTest(builtIn, lineageOf(header)) === undefined ? registry : builtIn;
+  if (base === undefined || recorded === undefined) return findTest(builtIn, header) === undefined ? registry : builtIn;
 
   const { configureProject } = await import('../../controller/configuration/choose.ts');
   // No checker depends on a password, so any text can stand for a masked one.

@@ -1,19 +1,18 @@
 /** The output of `pitchpole shrink`. */
 
 import { Chalk } from 'chalk';
-import { lineageOf } from '../../harness/core/codec/header.ts';
 import { formatDuration } from '../../harness/core/measure/format.ts';
 import { type FutureMoment, pointOfNoReturn, type ShrunkRun } from '../../harness/core/model/finding.ts';
 import type { Json, Nanos, Operation, ScheduledFault } from '../../harness/core/model/types.ts';
 import type { FullRunResult } from '../../harness/run/run.ts';
-import type { VariantName } from '../../harness/run/run-config.ts';
 import type { Screen } from '../../reports/reporter.ts';
 
 /** The format of `--json`. */
 export interface ShrinkSummary extends Pick<ShrunkRun, 'runs' | 'finished' | 'futures'> {
   readonly anomaly: string;
   /** The variant. */
-  readonly variant: VariantName;
+  /** See `Test.label`. */
+  readonly label?: string;
   readonly seed: number;
   readonly before: ShrunkRun['of'];
   readonly after: ShrunkRun['of'];
@@ -34,7 +33,7 @@ export function shrinkText(
   const { bold, dim, red } = new Chalk({ level });
   const { before, after, anomaly, futures, report } = summary;
   const events = [
-    ...(lineageOf(history.header).script?.finalReads ? withoutPolling(history.operations) : history.operations).map(
+    ...(history.header.script?.finalReads ? withoutPolling(history.operations) : history.operations).map(
       (operation) => ({ at: operation.calledAt, text: operationText(operation) }),
     ),
     ...history.header.schedule.map((fault, index) => ({

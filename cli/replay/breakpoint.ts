@@ -3,7 +3,6 @@
 import inspector from 'node:inspector';
 import * as read from '../../controller/options/values.ts';
 import { formatDuration } from '../../harness/core/measure/format.ts';
-import type { Target } from '../../harness/core/model/target.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import type { Nanos, WorldKind } from '../../harness/core/model/types.ts';
 import { parseDuration } from '../../harness/core/util/duration.ts';
@@ -11,6 +10,7 @@ import { HarnessError } from '../../harness/core/util/errors.ts';
 import type { WorldFactory } from '../../harness/run/run.ts';
 import { createSimWorld } from '../../harness/worlds/sim/world.ts';
 import type { Screen } from '../../reports/reporter.ts';
+import type { Target } from '../../targets/catalogue/flaws.ts';
 
 export interface BreakFlags {
   readonly breakAt?: string;

@@ -1,10 +1,11 @@
 /** `replay --log-calls`: prints the system calls of one simulated node, as strace would. */
-import type { Target } from '../../harness/core/model/target.ts';
+
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import type { WorldKind } from '../../harness/core/model/types.ts';
 import type { CallLog } from '../../harness/core/model/world.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import type { Screen } from '../../reports/reporter.ts';
+import type { Target } from '../../targets/catalogue/flaws.ts';
 
 /** There can be millions of lines, and a write for each would take longer than the run. */
 const linesPerWrite = 200;

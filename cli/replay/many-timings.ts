@@ -8,8 +8,8 @@ import { episodeAt, episodesOf, storedRoundsOf } from '../../harness/core/measur
 import type { History } from '../../harness/core/model/types.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
-import { originOf } from '../../harness/run/replay.ts';
-import { nemesesIn } from '../../harness/suite/trials/trial.ts';
+import { nemesesIn } from '../../harness/loop/search/trial.ts';
+import { originOf } from '../../targets/catalogue/find-test.ts';
 import { storedRound } from './episode.ts';
 import { refuseWorld } from './refusals.ts';
 

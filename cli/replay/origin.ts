@@ -5,13 +5,14 @@ import * as read from '../../controller/options/values.ts';
 import type { Registry } from '../../controller/registry.ts';
 import { worldFlags } from '../../controller/running/simulated-services.ts';
 import type { History, WorldKind } from '../../harness/core/model/types.ts';
-import { inVariant } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
-import { type Origin, originOf } from '../../harness/run/replay.ts';
+import type { Origin } from '../../harness/run/replay.ts';
 import type { Overrides } from '../../harness/run/run-config.ts';
 import { selectionFlags, selectionOf } from '../../reports/text.ts';
+import { originOf } from '../../targets/catalogue/find-test.ts';
+import { inVariant } from '../../targets/catalogue/tests.ts';
 
 export interface OriginFlags {
   readonly flaw?: string;
@@ -41,7 +42,7 @@ export function namedRun(
       hint: 'Add --seed with the seed that was printed, or pass the history file instead of the pattern.',
     });
   }
-  const variant = read.variant('fixed')(variantName ?? 'flawed', '--variant');
+  const variant = read.variant('fixed')(variantName ?? 'buggy', '--variant');
   return { ...chosen, test: inVariant(test, variant), seed: read.seed(seed, '--seed') };
 }
 

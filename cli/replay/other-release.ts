@@ -2,15 +2,14 @@
  * A run repeats exactly only in the release that made it. In another one, a replay that passes may only have taken another course,
  * so it must not look like a fix.
  */
-import { lineageOf } from '../../harness/core/codec/header.ts';
 import { storedRoundsOf } from '../../harness/core/measure/episodes.ts';
 import { counted } from '../../harness/core/measure/format.ts';
-import type { RunResult } from '../../harness/core/model/finding.ts';
 import { currentRelease, isOfOtherRelease } from '../../harness/core/model/release.ts';
 import type { Scenario } from '../../harness/core/model/target.ts';
 import type { History } from '../../harness/core/model/types.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import { seedOf } from '../../harness/run/run-config.ts';
+import type { RunResult } from '../../targets/catalogue/results.ts';
 
 const furtherSeeds = 20;
 /** No further seed is started after this time, because a run on containers takes minutes. */
@@ -20,7 +19,7 @@ const furtherMilliseconds = 300_000;
 export const lacksSteps = (stored: History, { steps }: Scenario): boolean =>
   isOfOtherRelease(stored.header) &&
   steps?.hasEpisodes === true &&
-  lineageOf(stored.header).script === undefined &&
+  stored.header.script === undefined &&
   storedRoundsOf(stored) === undefined;
 
 /** The line that a replay prints first. Empty for a history of this release. */

@@ -1,14 +1,15 @@
 /** Performs a replay, and stores its history and logs. */
-import type { RunResult } from '../../harness/core/model/finding.ts';
+
 import { isOfOtherRelease } from '../../harness/core/model/release.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import type { History } from '../../harness/core/model/types.ts';
 import type { RunStore } from '../../harness/histories/store.ts';
+import { storedRun } from '../../harness/loop/stored-run.ts';
+import { removeLogs } from '../../harness/loop/workers/first-execution.ts';
 import { checkReplayedFaults } from '../../harness/run/cross-backend-replay.ts';
-import type { Registry } from '../../harness/run/registry.ts';
 import { type ReplayOptions, replay } from '../../harness/run/replay.ts';
-import { removeLogs } from '../../harness/suite/runners/first-execution.ts';
-import { storedRun } from '../../harness/suite/runners/stored-run.ts';
+import type { Registry } from '../../targets/catalogue/find-test.ts';
+import type { RunResult } from '../../targets/catalogue/results.ts';
 import { asNotRepeated, findFailingSeed } from './other-release.ts';
 import type { ReplayCheck } from './replay-check.ts';
 

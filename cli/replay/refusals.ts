@@ -6,8 +6,8 @@ import { refuseInapplicable, testSubject } from '../../controller/options/refuse
 import { refuseUnknownSettings } from '../../controller/options/set.ts';
 import { refuseNemeses, refuseWorkload } from '../../controller/options/validate-options.ts';
 import type { WorldKind } from '../../harness/core/model/types.ts';
-import { kindOfPattern } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
+import { kindOfPattern } from '../../targets/catalogue/tests.ts';
 
 export function refuseOptions(
   project: Project,

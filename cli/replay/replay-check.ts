@@ -2,14 +2,14 @@
 
 import { differences, recordedFindings } from '../../controller/results/provenance.ts';
 import { stoppedSpin } from '../../harness/core/faults/caveats.ts';
-import type { Finding } from '../../harness/core/model/finding.ts';
 import { isOfOtherRelease } from '../../harness/core/model/release.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import type { History, HistoryHeader, Provenance } from '../../harness/core/model/types.ts';
-import { variantOf } from '../../harness/core/test/test.ts';
 import { mergeVariables } from '../../harness/core/util/secrets.ts';
 import type { Origin } from '../../harness/run/replay.ts';
 import type { FullRunResult } from '../../harness/run/run.ts';
+import type { Finding } from '../../targets/catalogue/results.ts';
+import { variantOf } from '../../targets/catalogue/tests.ts';
 
 export interface ReplayCheckOptions {
   /** The folder of all runs. */

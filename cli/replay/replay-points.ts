@@ -6,7 +6,7 @@ import { run } from '../../controller/running/run.ts';
 import { type Replayed, withPoints } from '../../harness/core/test/points.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
-import type { NamedTest } from '../../harness/run/registry.ts';
+import type { NamedTest } from '../../targets/catalogue/find-test.ts';
 import { crashService, isCrashTest } from '../crash/service.ts';
 import { checkStored } from '../history-check/older-histories.ts';
 

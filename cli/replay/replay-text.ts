@@ -3,12 +3,12 @@
 import { Chalk } from 'chalk';
 import type { Context } from '../../controller/context.ts';
 import { counted } from '../../harness/core/measure/format.ts';
-import type { Finding, RunResult } from '../../harness/core/model/finding.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import { proofLines } from '../../reports/contract.ts';
 import { displayStatus, findingSentence } from '../../reports/model.ts';
 import { statusLabel } from '../../reports/status.ts';
 import { cycleLines } from '../../reports/text.ts';
+import type { Finding, RunResult } from '../../targets/catalogue/results.ts';
 
 interface ReplaySummary extends Omit<RunResult, 'history'> {
   readonly digest: string;

@@ -6,25 +6,25 @@ import type { Settings } from '../../controller/options/options.ts';
 import { publish, type Request } from '../../controller/results/publish.ts';
 import { prepareServices, worldFlags } from '../../controller/running/simulated-services.ts';
 import { overwrite, slowProgress } from '../../controller/screen.ts';
-import { encodeVariant } from '../../harness/core/codec/commands.ts';
-import type { Finding, ShrunkRun } from '../../harness/core/model/finding.ts';
+import { createPool, defaultWorkers } from '../../controller/suite/workers/pool.ts';
+import type { ShrunkRun } from '../../harness/core/model/finding.ts';
 import type { History, Nanos } from '../../harness/core/model/types.ts';
 import { failuresIn } from '../../harness/core/search/failures.ts';
 import { isKnown } from '../../harness/core/test/known.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { exitCodes, HarnessError } from '../../harness/core/util/errors.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
+import { shrinkBySteps } from '../../harness/loop/shrink/by-steps.ts';
+import { createSession } from '../../harness/loop/workers/session.ts';
 import { crashVerdicts } from '../../harness/run/crashes.ts';
-import { originOf } from '../../harness/run/replay.ts';
 import { checkersOf } from '../../harness/run/run-config.ts';
-import { findingOfRuns } from '../../harness/suite/results/single-runs.ts';
-import { createSession } from '../../harness/suite/runners/session.ts';
-import { shrinkBySteps } from '../../harness/suite/shrink/by-steps.ts';
-import { createPool, defaultWorkers } from '../../harness/suite/workers/pool.ts';
 import { proofLines } from '../../reports/contract.ts';
 import { findingSentence, shrunkSize } from '../../reports/model.ts';
 import { storedReplay } from '../../reports/replay-command.ts';
 import { insideLines } from '../../reports/terminal/stacks.ts';
+import { originOf } from '../../targets/catalogue/find-test.ts';
+import type { Finding } from '../../targets/catalogue/results.ts';
+import { findingOfRuns } from '../../targets/catalogue/single-runs.ts';
 import { checkStored } from '../history-check/older-histories.ts';
 import type { ShrinkSummary } from '../output/shrink-text.ts';
 import { refuseWorld } from './refusals.ts';
@@ -77,7 +77,7 @@ export async function shrinkSteps(context: Context, history: History, options: O
   const pool = createPool({ workers, registry: project.registry, registryUrl: project.url });
   const { result, paths } = await publish(context, request, async ({ store, signal }) => {
     signal.addEventListener('abort', () => void pool.close());
-    const own = { target, pattern, test, overrides, store, signal, searching, shrinkFor: limit };
+    const own = { target, pattern, test, overrides, store, signal, searching, flags: { shrinkFor: limit } };
     const session = createSession(pool, { ...own, errors: [], mayRefuse: true, heartbeat() {} });
     const shrunk = await shrinkBySteps(session, history, {
       failure,
@@ -95,7 +95,6 @@ export async function shrinkSteps(context: Context, history: History, options: O
   const file = run.replayFile as string;
   const summary: ShrinkSummary = {
     anomaly,
-    variant: 'fixed',
     seed: run.seed,
     before,
     after: { operations: run.operations, faults: run.faults, nodes: before.nodes, steps },
@@ -117,7 +116,7 @@ export async function shrinkSteps(context: Context, history: History, options: O
     `replay   ${summary.replay}`,
     `report   ${summary.report}`,
   ];
-  stdout.write(`${json ? JSON.stringify(encodeVariant(summary), null, 2) : lines.join('\n')}\n`);
+  stdout.write(`${json ? JSON.stringify(summary, null, 2) : lines.join('\n')}\n`);
   return context.signal.aborted ? exitCodes.interrupted : 0;
 }
 

@@ -2,9 +2,9 @@
 import { type Configured, configure } from '../../harness/configuration/configure.ts';
 import { badUsage } from '../../harness/configuration/files.ts';
 import { configPatternIds } from '../../harness/configuration/probes.ts';
-import type { Target } from '../../harness/core/model/target.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
 import { refuseUninstalled } from '../../harness/run/uninstalled.ts';
+import type { Target } from '../../targets/catalogue/flaws.ts';
 import type { Project } from '../lookup.ts';
 import type { Settings } from '../options/options.ts';
 import { suggestion } from '../options/values.ts';

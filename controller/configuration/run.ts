@@ -2,12 +2,11 @@
 import { badUsage } from '../../harness/configuration/files.ts';
 import { refuseIgnored, withConfiguration } from '../../harness/configuration/result.ts';
 import { checkStart } from '../../harness/configuration/start.ts';
-import type { Target } from '../../harness/core/model/target.ts';
+import type { Target } from '../../targets/catalogue/flaws.ts';
 import type { Context } from '../context.ts';
 import type { Project, SelectedPattern } from '../lookup.ts';
-import { type ResolvedSettings, type Settings, table } from '../options/options.ts';
+import { type ResolvedSettings, type Settings, settingsNotFor, table } from '../options/options.ts';
 import { refuseInapplicable } from '../options/refuse.ts';
-import { settingsNotFor } from '../options/restrictions.ts';
 import { exitCodeOfSuite } from '../results/outcome.ts';
 import { onImage } from '../running/against.ts';
 import { openClusters } from '../running/clusters.ts';

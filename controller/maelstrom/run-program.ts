@@ -5,16 +5,16 @@
 
 import { randomInt } from 'node:crypto';
 import { relative, resolve } from 'node:path';
-import { testOf } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
 import { runOnce, type WorldFactory } from '../../harness/run/run.ts';
 import { seedOf, settingsOf } from '../../harness/run/run-config.ts';
-import { findingOfRuns } from '../../harness/suite/results/single-runs.ts';
 import { commandOf } from '../../harness/worlds/process/command.ts';
 import { createProcessWorld } from '../../harness/worlds/process/world.ts';
+import { findingOfRuns } from '../../targets/catalogue/single-runs.ts';
+import { testOf } from '../../targets/catalogue/tests.ts';
 import { ownProgram, programWorkloads, setupMessagesOf } from '../../targets/programs/program.ts';
 import type { Context } from '../context.ts';
 import type { Project } from '../lookup.ts';
@@ -126,7 +126,6 @@ async function runSeed(
       target,
       pattern,
       test,
-      variant: 'fixed',
       scenario,
       seed,
       world: 'process',

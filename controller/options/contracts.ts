@@ -1,15 +1,16 @@
 /** The settings for the patterns of `implements`, whose load, faults and length come from the promises. */
+
 import { sumBy } from 'es-toolkit';
 import { searchHintFor } from '../../harness/assembly/search-tests.ts';
 import { serviceIn } from '../../harness/assembly/suite.ts';
 import { formatDuration } from '../../harness/core/measure/format.ts';
 import type { Control } from '../../harness/core/model/target.ts';
 import type { Nanos } from '../../harness/core/model/types.ts';
-import { isOpenEnded, kindOfPattern, testsOf } from '../../harness/core/test/test.ts';
+import { isOpenEnded } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
+import { kindOfPattern, testsOf } from '../../targets/catalogue/tests.ts';
 import type { SelectedPattern } from '../lookup.ts';
-import { longFlagOf, type ResolvedSettings, type Settings } from './options.ts';
-import { fixedBySteps } from './restrictions.ts';
+import { longFlagOf, type ResolvedSettings, type Settings, settingsWith } from './options.ts';
 import { noSuch } from './values.ts';
 
 const durationOf = (control: Control, { duration }: Settings): Nanos =>
@@ -54,7 +55,9 @@ export function underFlags(
   { origins }: ResolvedSettings,
   log: (text: string) => void,
 ): readonly SelectedPattern[] {
-  const given = fixedBySteps.find((name) => origins[name] === 'flag');
+  const given = [...settingsWith('notSteps'), ...settingsWith('notNodesOfSteps')].find(
+    (name) => origins[name] === 'flag',
+  );
   if (given === undefined) return chosen;
   const omitted = chosen.filter(({ pattern }) => kindOfPattern(pattern) === 'steps' && !filters.includes(pattern.id));
   if (omitted.length === 0 || omitted.length === chosen.length) return chosen;

@@ -1,8 +1,8 @@
 /** The type of `pitchpole.config.ts`. Its settings are derived from the option table, so it has every key of the loader. */
 
-import type { Definitions } from '../../harness/config.ts';
 import type { FaultPlanInput, Replace } from '../../harness/core/model/inputs.ts';
-import type { Target } from '../../harness/core/model/target.ts';
+import type { Definitions } from '../../targets/catalogue/definitions.ts';
+import type { Target } from '../../targets/catalogue/flaws.ts';
 import type { SettingName, Settings } from './options.ts';
 
 /** Settings that are written in another form than the one that they are parsed to. */

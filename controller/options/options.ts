@@ -10,7 +10,8 @@ import { shellWord } from '../../harness/core/util/shell.ts';
 import type { Overrides } from '../../harness/run/run-config.ts';
 import type { Variables } from '../context.ts';
 import { faultPlanText } from './fault-plan.ts';
-import type { Row } from './row.ts';
+import { type RestrictionName, restrictions, type Scope } from './restrictions.ts';
+import type { Group, Row } from './row.ts';
 import { type ReporterName, table } from './table.ts';
 import { clientsFor } from './values.ts';
 
@@ -21,6 +22,21 @@ type ValueOf<K extends SettingName> = (typeof table)[K] extends Row<infer T> ? T
 export type Settings = {
   readonly [K in SettingName]: K extends 'reporter' ? readonly ReporterName[] : ValueOf<K>;
 };
+
+export const settingNames = Object.keys(table) as SettingName[];
+
+const settingsIn = (group: Group): SettingName[] => settingNames.filter((name) => table[name].group === group);
+
+export const pointSettings = settingsIn('Points');
+export const programSettings = settingsIn('Maelstrom programs');
+
+export const settingsWith = (restriction: RestrictionName): SettingName[] =>
+  settingNames.filter((name) => table[name].restrictions?.includes(restriction));
+
+export const settingsNotFor = (scope: Scope): SettingName[] =>
+  settingNames.filter((name) =>
+    table[name].restrictions?.some((one) => restrictions[one].notFor.some((other) => other === scope)),
+  );
 
 export type Origin = 'flag' | 'environment' | 'config' | 'default';
 
@@ -39,7 +55,7 @@ export function optionsOf(name: SettingName, help?: Help): Option[] {
 
 /** The names of all flags and their aliases, in camel case. */
 export const flagNames = (): string[] =>
-  (Object.keys(table) as SettingName[]).flatMap((name) => optionsOf(name).map((option) => option.attributeName()));
+  settingNames.flatMap((name) => optionsOf(name).map((option) => option.attributeName()));
 
 /** The visible commander option of a setting. Its value stays a string until `settle` parses it. */
 export function optionOf(name: SettingName, help?: Help): Option {
@@ -76,7 +92,7 @@ export function resolveSettings(
 ): ResolvedSettings {
   const settings: Record<string, unknown> = {};
   const origins: Record<string, Origin> = {};
-  for (const name of Object.keys(table) as SettingName[]) {
+  for (const name of settingNames) {
     const { value, origin } = resolveSetting(name, flags, environment, config);
     settings[name] = value;
     origins[name] = origin;

@@ -1,10 +1,10 @@
 /** The settings for tests of points, such as crash points. */
 
-import type { FailurePattern } from '../../harness/core/model/target.ts';
 import type { PointSelection } from '../../harness/core/test/points.ts';
-import { testsOf } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { shellWord } from '../../harness/core/util/shell.ts';
+import type { FailurePattern } from '../../targets/catalogue/flaws.ts';
+import { testsOf } from '../../targets/catalogue/tests.ts';
 import type { Settings } from './options.ts';
 
 export const pointSelectionOf = ({

@@ -1,12 +1,14 @@
 /** Refuses the settings that a run would ignore. */
+
 import type { WorldKind } from '../../harness/core/model/types.ts';
-import { isOpenEnded, isResized, kindOfPattern } from '../../harness/core/test/test.ts';
+import { isOpenEnded, isResized } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
+import { kindOfPattern } from '../../targets/catalogue/tests.ts';
 import type { SelectedPattern } from '../lookup.ts';
 import { isSimulatedService } from '../running/simulated-services.ts';
-import { longFlagOf, type ResolvedSettings, type SettingName, type Settings, table } from './options.ts';
+import { longFlagOf, type ResolvedSettings, type SettingName, type Settings, settingsWith, table } from './options.ts';
 import { runsSuite } from './points.ts';
-import { type Quantifier, restrictions, type Scope } from './restrictions.ts';
+import { type Quantifier, type Restriction, type RestrictionName, restrictions, type Scope } from './restrictions.ts';
 
 /** A chosen test, or the world of all tests. */
 interface Subject {
@@ -29,7 +31,7 @@ export function testSubject(
   if (isSimulatedService(selected, world)) scopes.push('simulated-service');
   if (kind === 'points' && !runsSuite(pattern)) scopes.push('written-points');
   if (nodes !== undefined && !canHaveNodes(selected, nodes)) scopes.push('named-nodes');
-  if (variant === 'flawed' && pattern.flaws.length === 0) scopes.push('no-buggy-variant');
+  if (variant === 'buggy' && !pattern.flaws?.length) scopes.push('no-buggy-variant');
   if (!pattern.controls?.some(isOpenEnded)) return { name: pattern.id, scopes };
   const playsRounds = world === 'sim' && pattern.controls.some(({ scenario }) => scenario.steps?.hasEpisodes);
   const alsoTakes: SettingName[] = playsRounds ? ['duration', 'shrinkFor'] : ['duration'];
@@ -72,13 +74,14 @@ export function refuseInapplicable(
   const taken = subjects.flatMap(({ alsoTakes = [] }) => alsoTakes);
   const isChecked = (name: SettingName): boolean =>
     (only === undefined || only.includes(name)) && !taken.includes(name);
-  for (const { settings: names, notFor, refusesFlag, refusesValue, problem, hint = 'Remove it.' } of restrictions) {
+  for (const restriction of Object.keys(restrictions) as RestrictionName[]) {
+    const { notFor, refusesFlag, refusesValue, problem, hint = 'Remove it.' }: Restriction = restrictions[restriction];
     const unable = subjects.filter(({ scopes }) => scopes.some((scope) => notFor.includes(scope)));
     const [example] = unable;
     if (example === undefined) continue;
     const holdsFor = (quantifier: Quantifier | undefined): boolean =>
       quantifier === 'any' || (quantifier === 'all' && unable.length === subjects.length);
-    for (const name of names.filter(isChecked)) {
+    for (const name of settingsWith(restriction).filter(isChecked)) {
       const isFlag = origins[name] === 'flag';
       if ((isFlag && holdsFor(refusesFlag)) || (isChanged(settings, name) && holdsFor(refusesValue))) {
         const setting = isFlag ? longFlagOf(name) : `The setting \`${name}\``;

@@ -1,4 +1,6 @@
 /** A row of the option table: one setting, with its flag, help text and parser. */
+
+import type { RestrictionName } from './restrictions.ts';
 import type { Reader } from './values.ts';
 
 /** The heading under which `--help` and the reference list a setting. */
@@ -32,6 +34,8 @@ export interface Row<T> {
   readonly once?: boolean;
   /** The config file may hold an object or array, which is passed to the parser as JSON. */
   readonly data?: boolean;
+  /** When the setting is refused, because the run would ignore it. Default: never. */
+  readonly restrictions?: readonly RestrictionName[];
 }
 
 export const row = <T>(row: Row<T>): Row<T> => row;
@@ -42,5 +46,16 @@ export const optional = <T>(row: Omit<Row<T>, 'fallback'> & { readonly fallbackT
   fallback: undefined,
 });
 
+const changed = <Rows extends Readonly<Record<string, Row<unknown>>>>(
+  rows: Rows,
+  change: (one: Row<unknown>) => Partial<Row<unknown>>,
+): Rows => Object.fromEntries(Object.entries(rows).map(([name, one]) => [name, { ...one, ...change(one) }])) as Rows;
+
 export const inGroup = <Rows extends Readonly<Record<string, Row<unknown>>>>(group: Group, rows: Rows): Rows =>
-  Object.fromEntries(Object.entries(rows).map(([name, row]) => [name, { ...row, group }])) as Rows;
+  changed(rows, () => ({ group }));
+
+/** Adds the same restrictions to each row. */
+export const restricted = <Rows extends Readonly<Record<string, Row<unknown>>>>(
+  rows: Rows,
+  names: readonly RestrictionName[],
+): Rows => changed(rows, ({ restrictions = [] }) => ({ restrictions: [...restrictions, ...names] }));

@@ -1,7 +1,8 @@
 /** `--set` and `--system-config`: they change the settings of the target for one command. */
-import type { Target } from '../../harness/core/model/target.ts';
+
 import type { Changes } from '../../harness/core/model/types.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
+import type { Target } from '../../targets/catalogue/flaws.ts';
 import type { SelectedPattern } from '../lookup.ts';
 import { badValue, type Reader, suggestion } from './values.ts';
 
@@ -78,7 +79,7 @@ export function underSet(chosen: readonly SelectedPattern[], set: Changes['set']
   if (set === undefined) return chosen;
   for (const { target } of chosen) refuseUnknownSettings(target, set);
   const conflictOf = ({ pattern }: SelectedPattern): string | undefined =>
-    pattern.flaws.flatMap(({ switches }) => Object.keys(switches)).find((name) => Object.hasOwn(set, name));
+    pattern.flaws?.flatMap(({ switches }) => Object.keys(switches)).find((name) => Object.hasOwn(set, name));
   const kept = chosen.filter((selected) => conflictOf(selected) === undefined);
   const [first] = chosen;
   if (first === undefined || kept.length > 0) return kept;

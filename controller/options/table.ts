@@ -1,18 +1,25 @@
-/** The table of all settings. Each row defines a flag, an environment variable, a config key, a default and a help line. */
+/** The table of all settings. Each row defines a flag, an environment variable, a config key, a default, a help line and its restrictions. */
 
 import type { WorldKind } from '../../harness/core/model/types.ts';
 import { programRows } from '../maelstrom/options.ts';
 import { readAllowedAddresses } from './allowed-addresses.ts';
 import { readShard } from './ci-options.ts';
 import { readFaultPlan } from './fault-plan.ts';
-import { inGroup, optional, type Row, row } from './row.ts';
+import type { RestrictionName } from './restrictions.ts';
+import { inGroup, optional, type Row, restricted, row } from './row.ts';
 import { readAssignments, readSystemConfig } from './set.ts';
 import * as read from './values.ts';
 
 const reporterNames = ['list', 'line', 'json', 'junit', 'html', 'github'] as const;
 export type ReporterName = (typeof reporterNames)[number];
 
-const toggle = (flags: string, about: string): Row<boolean> => ({ flags, about, read: read.yesOrNo, fallback: false });
+const toggle = (flags: string, about: string, restrictions: readonly RestrictionName[] = []): Row<boolean> => ({
+  flags,
+  about,
+  read: read.yesOrNo,
+  fallback: false,
+  restrictions,
+});
 const fromPattern = 'set by the pattern';
 
 const selection = inGroup('Selection', {
@@ -21,12 +28,14 @@ const selection = inGroup('Selection', {
     about: 'Run the nodes in the deterministic simulator (sim) or in containers (docker)',
     read: read.choice('sim', 'docker', 'process'),
     fallback: 'sim' as WorldKind,
+    restrictions: ['notResumed'],
   }),
   grep: optional({
     flags: '-g, --grep <regexp>',
     about: 'Run only the patterns whose id or title matches',
     read: read.pattern,
     fallbackText: 'all patterns',
+    restrictions: ['notConfiguration', 'patternsOnlyAsFlag', 'notStepsFile', 'notResumed'],
   }),
   scenario: optional({
     flags: '--scenario <name>',
@@ -34,13 +43,15 @@ const selection = inGroup('Selection', {
     read: read.word,
     once: true,
     fallbackText: 'all scenarios',
+    restrictions: ['notConfiguration', 'patternsOnly', 'needsScenarios', 'notStepsFile', 'notResumed'],
   }),
   variant: row({
     flags: '--variant <variant>',
     about:
       'Run only the `buggy` variant of each flaw (deliberate bug), which must fail, or only the `fixed` one, which must pass',
     read: read.variant('fixed', 'both'),
-    fallback: 'both' as 'flawed' | 'fixed' | 'both',
+    fallback: 'both' as 'buggy' | 'fixed' | 'both',
+    restrictions: ['notConfiguration', 'patternsOnlyAsFlag', 'needsBuggyVariant', 'notStepsFile', 'notResumed'],
   }),
   set: optional({
     flags: '--set <name=value>',
@@ -50,15 +61,23 @@ const selection = inGroup('Selection', {
     repeats: true,
     data: true,
     fallbackText: fromPattern,
+    restrictions: ['patternsOnly', 'notResumed'],
   }),
-  lastFailed: toggle('--last-failed', 'Re-run only the failures of the last run, with the same seeds'),
+  lastFailed: toggle('--last-failed', 'Re-run only the failures of the last run, with the same seeds', [
+    'notConfiguration',
+    'patternsOnly',
+    'notStepsFile',
+  ]),
   shard: optional({
     flags: '--shard <part>',
     about: 'Run one shard of the tests, such as 3/8. Use `auto` to take the shard from the CI environment',
     read: readShard,
     fallbackText: 'all tests',
+    restrictions: ['notConfiguration', 'patternsOnly', 'notStepsFile'],
   }),
 });
+
+const ofLoad = ['notConfiguration', 'notPoints', 'notSteps', 'notResumed'] as const;
 
 const loadAndFaults = inGroup('Load and faults', {
   duration: optional({
@@ -67,18 +86,21 @@ const loadAndFaults = inGroup('Load and faults', {
     about: 'Apply the load for this long, such as 30s. With `implements`, only the pattern `generated` takes it',
     read: read.duration,
     fallbackText: fromPattern,
+    restrictions: [...ofLoad, 'notStepsFile'],
   }),
   rate: optional({
     flags: '--rate <number>',
     about: 'Send this many operations per second, across all clients',
     read: read.positiveNumber,
     fallbackText: fromPattern,
+    restrictions: ofLoad,
   }),
   concurrency: optional({
     flags: '--concurrency <count>',
     about: 'Use this many concurrent clients. 2n means two per node',
     read: read.clientCount,
     fallbackText: fromPattern,
+    restrictions: ofLoad,
   }),
   nodes: optional({
     flags: '--nodes <count>',
@@ -86,18 +108,21 @@ const loadAndFaults = inGroup('Load and faults', {
     about: 'Start this many nodes. For a Maelstrom program, a list such as n1,n2,n3 also names them',
     read: read.nodeCount,
     fallbackText: 'set by the target',
+    restrictions: ['needsNodeCount', 'notNodesOfSteps', 'notResumed'],
   }),
   workload: optional({
     flags: '--workload <name>',
     about: 'Use this workload to generate the operations',
     read: read.word,
     fallbackText: fromPattern,
+    restrictions: ofLoad,
   }),
   nemesis: optional({
     flags: '--nemesis <name>',
     about: "Inject this kind of fault instead of the pattern's faults. Separate several names with commas",
     read: read.word,
     fallbackText: fromPattern,
+    restrictions: ofLoad,
   }),
   faultPlan: optional({
     flags: '--fault-plan <plan>',
@@ -105,6 +130,7 @@ const loadAndFaults = inGroup('Load and faults', {
     read: readFaultPlan,
     fallbackText: fromPattern,
     data: true,
+    restrictions: ofLoad,
   }),
 });
 
@@ -116,6 +142,7 @@ const points = inGroup('Points', {
     repeats: true,
     data: true,
     fallbackText: 'all points',
+    restrictions: ['needsPoints'],
   }),
   action: optional({
     flags: '--action <name>',
@@ -124,12 +151,14 @@ const points = inGroup('Points', {
     repeats: true,
     data: true,
     fallbackText: 'all actions',
+    restrictions: ['needsPoints'],
   }),
   points: optional({
     flags: '--points <count>',
     about: 'Try at most this many points of each test, the likeliest first',
     read: read.wholeNumber(1, 10_000_000),
     fallbackText: 'all points',
+    restrictions: ['needsPoints'],
   }),
   budget: optional({
     flags: '--budget <time>',
@@ -137,18 +166,22 @@ const points = inGroup('Points', {
       'End a test of points after this long, such as 5m. `races` and `all-or-nothing` share the time. Start-up and discovery count, and a suite may take half. With `implements`, skip each scenario that would take longer',
     read: read.duration,
     fallbackText: 'no limit; 10m for a scenario on containers',
+    restrictions: ['needsPointsOrScenarios', 'notStepsFile'],
   }),
   list: toggle(
     '--list',
     'Start the service and print the IDs of its points, without trying them. With `implements`, print the scenarios and their lengths',
+    ['listsPointsOrScenarios', 'notStepsFile'],
   ),
   keepGoing: toggle(
     '--keep-going',
     'Try all remaining points after one has failed, with a restart if needed. With --search, go on after a failure and list each distinct one',
+    ['needsPoints'],
   ),
   allowSuiteFailure: toggle(
     '--allow-suite-failure',
     'If your test suite fails and nothing is found, report a partial pass instead of an inconclusive result',
+    ['needsSuite'],
   ),
 });
 
@@ -158,6 +191,7 @@ const execution = inGroup('Execution', {
     about: 'Start from this seed. Run i uses seed + i',
     read: read.seed,
     fallbackText: 'random, printed at the start',
+    restrictions: ['notResumed'],
   }),
   seeds: optional({
     flags: '--seeds <count>',
@@ -165,6 +199,7 @@ const execution = inGroup('Execution', {
     about: 'Run each test with this many seeds',
     read: read.wholeNumber(1, 1_000_000),
     fallbackText: '8 in sim (3 for services and for all built-in patterns at once, 40 for packages), 1 in docker',
+    restrictions: ['notSearch', 'notPoints', 'notResumed'],
   }),
   search: optional({
     flags: '--search <time>',
@@ -172,22 +207,36 @@ const execution = inGroup('Execution', {
       'Search with the pattern `generated` for this much real time, such as 10m, on all cores. Shrinking comes on top',
     read: read.duration,
     fallbackText: 'one run for each seed',
+    restrictions: ['notConfiguration', 'needsGenerated', 'notStepsFile', 'notResumed'],
   }),
   shrinkFor: optional({
     flags: '--shrink-for <time>',
     about: 'In the simulator, shrink the steps of each failure of `generated` for at most this long. 0 turns that off',
     read: read.durationOrZero,
     fallbackText: 'the time of 12 trials, from 90s to 15m',
+    restrictions: ['notConfiguration', 'needsShrinking', 'needsRounds', 'notStepsFile'],
   }),
   skipCoverage: toggle(
     '--skip-coverage',
     'With --search in the simulator, do not find out which functions of the servers are reached',
+    ['notConfiguration', 'needsCoverage', 'needsSearch', 'notResumed'],
   ),
-  guided: {
-    ...toggle('--guided', 'Use coverage-guided search: mutate the faults of runs that reach new behavior (sim only)'),
-  } as Row<boolean>,
-  sabotage: toggle('--sabotage', 'Inject wrong client results to verify that the checkers detect them'),
-  stopEarly: toggle('--stop-early', 'End a run as soon as an online checker, such as linearizable, finds a violation'),
+  guided: toggle(
+    '--guided',
+    'Use coverage-guided search: mutate the faults of runs that reach new behavior (sim only)',
+    ['notConfiguration', 'needsCoverage', 'needsMarks', 'notPoints', 'notResumed'],
+  ),
+  sabotage: toggle('--sabotage', 'Inject wrong client results to verify that the checkers detect them', [
+    'notConfiguration',
+    'notPoints',
+    'notSteps',
+    'notResumed',
+  ]),
+  stopEarly: toggle('--stop-early', 'End a run as soon as an online checker, such as linearizable, finds a violation', [
+    'notConfiguration',
+    'notPoints',
+    'notResumed',
+  ]),
   bail: toggle('-x, --bail', 'Stop after the first pattern that fails'),
   workers: optional({
     flags: '-j, --workers <count>',
@@ -206,6 +255,7 @@ const containers = inGroup('Containers', {
     repeats: true,
     data: true,
     fallbackText: 'set by the target',
+    restrictions: ['patternsOnly', 'notSimulatedService'],
   }),
   against: optional({
     flags: '--against <image>',
@@ -214,6 +264,7 @@ const containers = inGroup('Containers', {
     repeats: true,
     data: true,
     fallbackText: 'no comparison',
+    restrictions: ['notConfiguration', 'patternsOnly', 'notSimulatedService'],
   }),
   systemConfig: optional({
     flags: '--system-config <file>',
@@ -228,8 +279,12 @@ const containers = inGroup('Containers', {
     about: 'Run each seed this many times, because container runs are not deterministic',
     read: read.wholeNumber(1, 10_000),
     fallback: 1,
+    restrictions: ['patternsOnly', 'needsRealTime', 'notSearch', 'notPoints'],
   }),
-  build: toggle('--build', 'Build the images of a Compose file first, as every run does'),
+  build: toggle('--build', 'Build the images of a Compose file first, as every run does', [
+    'notConfiguration',
+    'needsImages',
+  ]),
   offline: toggle('--offline', 'Never pull images or fetch remote Compose files'),
   allowAddress: optional({
     flags: '--allow-address <address>',
@@ -239,8 +294,12 @@ const containers = inGroup('Containers', {
     repeats: true,
     data: true,
     fallbackText: 'none',
+    restrictions: ['notConfiguration', 'containersOnly'],
   }),
-  keepCluster: toggle('--keep-cluster', 'Leave the last containers running for inspection'),
+  keepCluster: toggle('--keep-cluster', 'Leave the last containers running for inspection', [
+    'notConfiguration',
+    'containersOnly',
+  ]),
 });
 
 const output = inGroup('Output', {
@@ -269,6 +328,7 @@ const output = inGroup('Output', {
     about: 'Compare the results with the earlier nights in this folder, and add this run to them',
     read: read.word,
     fallbackText: 'compare with the earlier runs in --out',
+    restrictions: ['notStepsFile'],
   }),
   keep: row({
     flags: '--keep <count>',
@@ -295,9 +355,9 @@ const output = inGroup('Output', {
 export const table = {
   ...selection,
   ...loadAndFaults,
-  ...points,
+  ...restricted(points, ['notConfiguration', 'patternsOnly']),
   ...execution,
   ...containers,
   ...output,
-  ...inGroup('Maelstrom programs', programRows),
+  ...restricted(inGroup('Maelstrom programs', programRows), ['programsOnly']),
 } as const;

@@ -87,14 +87,11 @@ export const choice =
     throw badValue(text, name, `one of ${choices.join(', ')}`, suggestion(text, choices, ''));
   };
 
-/** Reads `buggy` or one of the others. Stored runs call that variant `flawed`, which is accepted too. */
+/** Reads `buggy` or one of the others. `flawed` is another name for it. */
 export const variant =
-  <const T extends string>(...others: readonly T[]): Reader<T | 'flawed'> =>
-  (text, name) => {
-    if (text === 'flawed') return text;
-    const found = choice<T | 'buggy'>('buggy', ...others)(text, name);
-    return found === 'buggy' ? 'flawed' : found;
-  };
+  <const T extends string>(...others: readonly T[]): Reader<T | 'buggy'> =>
+  (text, name) =>
+    choice<T | 'buggy'>('buggy', ...others)(text === 'flawed' ? 'buggy' : text, name);
 
 export const pattern: Reader<string> = (text, name) => {
   try {

@@ -1,6 +1,5 @@
 /** Every reporter shows each finding of a pattern, and each point that is inconclusive. */
 import { describe, expect, test } from 'vitest';
-import type { Finding, SuiteResult, TestResult } from '../../harness/core/model/finding.ts';
 import { type Anomaly, invalid } from '../../harness/core/model/verdict.ts';
 import type { PointResult } from '../../harness/core/test/points.ts';
 import { assert } from '../../harness/core/util/errors.ts';
@@ -10,6 +9,7 @@ import { renderFinding, renderIndex } from '../../reports/html/render.ts';
 import { junitText } from '../../reports/junit.ts';
 import { createTerminalReporter } from '../../reports/terminal/terminal.ts';
 import { requestText, resultText } from '../../reports/text.ts';
+import type { Finding, SuiteResult, TestResult } from '../../targets/catalogue/results.ts';
 import { exitCodeOfSuite } from './outcome.ts';
 
 const base = fixtureFinding();

@@ -2,10 +2,11 @@
 
 import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import type { SuiteResult } from '../../harness/core/model/finding.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { prune, type RunGroup, writeManifest } from '../../harness/histories/retention.ts';
-import { createStore, latestRun, type RunStore, readSuite, type StoreOptions } from '../../harness/histories/store.ts';
+import { createStore, latestRun, type RunStore, type StoreOptions } from '../../harness/histories/store.ts';
+import { readSuite } from '../../targets/catalogue/read-suite.ts';
+import type { SuiteResult } from '../../targets/catalogue/results.ts';
 import type { Settings } from '../options/options.ts';
 import { isLock } from './lock.ts';
 import { isReserved, ownFiles, recordRun, refuseForeign, reservedIn } from './own-files.ts';

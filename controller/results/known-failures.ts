@@ -1,14 +1,15 @@
 /** The known failures that the config file accepts until a given date. */
 
-import type { KnownFailure } from '../../harness/config.ts';
 import { isCrash } from '../../harness/core/exemptions/fatal-exits.ts';
-import type { Finding, KnownViolation } from '../../harness/core/model/finding.ts';
+import type { KnownViolation } from '../../harness/core/model/finding.ts';
 import type { Anomaly } from '../../harness/core/model/verdict.ts';
 import { concernsOfFinding } from '../../harness/core/test/concerns.ts';
 import { isKnown } from '../../harness/core/test/known.ts';
 import { isFailure } from '../../harness/core/test/outcome.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
+import type { KnownFailure } from '../../targets/catalogue/definitions.ts';
+import type { Finding } from '../../targets/catalogue/results.ts';
 
 export const currentDay = (): string => new Date().toISOString().slice(0, 10);
 

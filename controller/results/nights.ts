@@ -1,7 +1,6 @@
 /** Finds the earlier nights that a suite is compared with, and keeps the folder of `--nights`. */
 import { accessSync, constants, existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
-import type { SuiteResult } from '../../harness/core/model/finding.ts';
 import { compareNights } from '../../harness/core/nights/compare.ts';
 import { errorMessage, HarnessError } from '../../harness/core/util/errors.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
@@ -13,7 +12,9 @@ import {
   storedNightOf,
   writeNight,
 } from '../../harness/histories/night-file.ts';
-import { latestRun, readSuite } from '../../harness/histories/store.ts';
+import { latestRun } from '../../harness/histories/store.ts';
+import { readSuite } from '../../targets/catalogue/read-suite.ts';
+import type { SuiteResult } from '../../targets/catalogue/results.ts';
 import type { ResolvedSettings } from '../options/options.ts';
 import { isFollowUp } from './folder.ts';
 

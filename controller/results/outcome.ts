@@ -1,10 +1,10 @@
 /** The exit code of a suite. */
 
-import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
 import { concernsOfSuite } from '../../harness/core/test/concerns.ts';
 import { decide } from '../../harness/core/test/decide.ts';
 import { isFailure } from '../../harness/core/test/outcome.ts';
 import { exitCodes } from '../../harness/core/util/errors.ts';
+import type { Finding, SuiteResult } from '../../targets/catalogue/results.ts';
 import type { Settings } from '../options/options.ts';
 
 /** True unless the finding is a failure that needs attention. */

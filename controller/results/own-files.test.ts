@@ -52,12 +52,12 @@ test('a second run is refused while the first is writing, but not by the lock of
 test('the files of a killed run are replaced', async () => {
   const store = openStore(folder, { out: 'out', results: 'r' }, 'id', { patterns: ['mine/bad'] });
   store.openHistory('mine-bad.harmless.fixed.jsonl').close();
-  writeFileSync(at('mine-bad.harmless.flawed.n1.log'), 'started');
+  writeFileSync(at('mine-bad.harmless.buggy.n1.log'), 'started');
   expect(await run('mine/good')).toBe(0);
   expect(names().filter((name) => name.startsWith('mine-bad'))).toEqual([]);
 });
 
-test.each(['index.html', 'junit.xml', 'result.json', 'mine-good.load.fixed.jsonl'])(
+test.each(['index.html', 'junit.xml', 'result.json', 'mine-good.load.run.jsonl'])(
   'nothing is deleted if a foreign file or a link has replaced %s',
   async (name) => {
     await run('mine/good');
@@ -74,7 +74,7 @@ test.each(['index.html', 'junit.xml', 'result.json', 'mine-good.load.fixed.jsonl
 test('a result cannot list a file outside its folder', async () => {
   await run('mine/good');
   const result = readFileSync(at('result.json'), 'utf8');
-  writeFileSync(at('result.json'), result.replace('mine-good.load.fixed.jsonl', '../pitchpole.config.ts'));
+  writeFileSync(at('result.json'), result.replace('mine-good.load.run.jsonl', '../pitchpole.config.ts'));
   expect(await run('mine/good')).toBe(0);
   expect(readdirSync(folder)).toContain('pitchpole.config.ts');
 });

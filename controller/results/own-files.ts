@@ -6,12 +6,13 @@
 import { closeSync, lstatSync, openSync, readdirSync, readFileSync, readSync, writeFileSync } from 'node:fs';
 import { basename, extname, join } from 'node:path';
 import { z } from 'zod';
-import type { SuiteResult } from '../../harness/core/model/finding.ts';
-import { mapRuns } from '../../harness/core/test/map-runs.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { manifestName, sizesOf } from '../../harness/histories/retention.ts';
-import { logsName, readSuite } from '../../harness/histories/store.ts';
-import { readProgress } from '../../harness/suite/results/progress.ts';
+import { logsName } from '../../harness/histories/store.ts';
+import { mapRuns } from '../../targets/catalogue/map-runs.ts';
+import { readSuite } from '../../targets/catalogue/read-suite.ts';
+import type { SuiteResult } from '../../targets/catalogue/results.ts';
+import { readProgress } from '../suite/progress.ts';
 
 /** Whether a run of these patterns may write a file with this name. */
 export function isReserved(name: string, patterns: readonly string[]): boolean {
@@ -102,7 +103,9 @@ export const reservedIn = (folder: string, patterns: readonly string[]): string[
 const commonName =
   /^((result|progress|live|\.manifest)\.json(\.part)?|index\.html|junit\.xml|summary\.md|pitchpole-report\.js|mutants-.+\.html|config-start\..*(log|log\.older|trace\.json\.gz))$/;
 const runSuffix = /\.(jsonl(\.gz|\.omitted)?|log(\.older)?|trace\.json\.gz|disk\.tar\.gz)$/;
-const historySuffix = /\.(flawed|fixed|shrunk|resolved)(\.0x[\da-f]+(-\d+)?)?\.jsonl(\.gz|\.omitted)?$/;
+/** Format 1 called the buggy variant `flawed`. */
+const historySuffix =
+  /\.(run|buggy|sabotaged|flawed|fixed|shrunk|resolved)(\.0x[\da-f]+(-\d+)?)?\.jsonl(\.gz|\.omitted)?$/;
 
 const recordStart =
   /^\{\s*"(pitchpole":|process":\d+,"world"|id":[^,]*,\s*"(finishedAt"|version":[^,]*,\s*"world")|version":[^,]*,"baseSeed")/;

@@ -2,13 +2,14 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Finding } from '../../harness/core/model/finding.ts';
 import type { Provenance, UsedImage } from '../../harness/core/model/types.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
 import { mergeVariables, recordVariables, withPublicValues } from '../../harness/core/util/secrets.ts';
 import { assignments, shellWord } from '../../harness/core/util/shell.ts';
-import { latestRun, readSuite } from '../../harness/histories/store.ts';
+import { latestRun } from '../../harness/histories/store.ts';
+import { readSuite } from '../../targets/catalogue/read-suite.ts';
+import type { Finding } from '../../targets/catalogue/results.ts';
 import type { Project } from '../lookup.ts';
 
 /** The variables of the config file count for the targets that it defines. Undefined if there is nothing to record. */

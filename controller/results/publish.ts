@@ -7,24 +7,25 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { sumBy } from 'es-toolkit';
-import type { KnownFailure } from '../../harness/config.ts';
 import { configPatternIds } from '../../harness/configuration/probes.ts';
-import { type Finding, type SuiteResult, shardText } from '../../harness/core/model/finding.ts';
+import { shardText } from '../../harness/core/model/finding.ts';
 import type { Provenance } from '../../harness/core/model/types.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { configFlags, suiteWords } from '../../harness/core/util/shell.ts';
 import type { RunGroup } from '../../harness/histories/retention.ts';
 import { createRunId, type RunStore } from '../../harness/histories/store.ts';
-import type { SuiteProgress } from '../../harness/suite/options.ts';
 import { appName } from '../../reports/html/assets.ts';
 import { pointReplay } from '../../reports/replay-command.ts';
 import type { SuiteStart } from '../../reports/reporter.ts';
 import { createLiveFile } from '../../reports/server/live.ts';
+import type { KnownFailure } from '../../targets/catalogue/definitions.ts';
+import type { Finding, SuiteResult } from '../../targets/catalogue/results.ts';
 import type { Context } from '../context.ts';
 import { allPatterns, type Project, warnOfUnknownKeys } from '../lookup.ts';
 import { configWarnings } from '../options/keys/config.ts';
 import type { Settings } from '../options/options.ts';
+import type { SuiteProgress } from '../suite/options.ts';
 import { applyRetention, discardRun, openStore } from './folder.ts';
 import { acceptance, currentDay } from './known-failures.ts';
 import { lockFolder } from './lock.ts';
@@ -143,6 +144,7 @@ async function runAndStore(context: Context, request: Request, produce: Produce)
     const findings = produced.findings.map(complete);
     const command = [...request.command, ...configFlags(project.configFile, context.folder), ...suiteWords(project)];
     return {
+      pitchpole: 2,
       id: store.id,
       version,
       world,

@@ -2,15 +2,14 @@
 
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { encodeFinding, encodeSuite } from '../../harness/core/codec/results.ts';
-import type { SuiteResult } from '../../harness/core/model/finding.ts';
-import { mapRuns } from '../../harness/core/test/map-runs.ts';
-import { readMutations } from '../../harness/histories/mutations.ts';
 import { annotations, markdownSummary } from '../../reports/github.ts';
 import { findingBlame, findingReplay, findingSentence, pageName, pageOf } from '../../reports/model.ts';
 import { codeOf, lcovOf } from '../../reports/reached-code.ts';
 import type { Reporter } from '../../reports/reporter.ts';
 import { createTerminalReporter } from '../../reports/terminal/terminal.ts';
+import { mapRuns } from '../../targets/catalogue/map-runs.ts';
+import type { SuiteResult } from '../../targets/catalogue/results.ts';
+import { readMutations } from '../../targets/mutate/stored.ts';
 import type { Context, Variables } from '../context.ts';
 import type { ReporterName, Settings } from '../options/options.ts';
 import { exitCodeOfSuite } from './outcome.ts';
@@ -124,11 +123,11 @@ const createJsonReporter = (write: (text: string) => void, jsonOf: JsonOf): Repo
 /** Histories stay in their files. */
 const suiteJson: JsonOf = (suite, paths) => {
   const findings = suite.findings.map((finding) => ({
-    ...encodeFinding(mapRuns(finding, ({ history: _, ...run }) => run)),
+    ...mapRuns(finding, ({ history: _, ...run }) => run),
     sentence: findingSentence(finding),
     blame: findingBlame(finding, suite),
     replay: findingReplay(finding),
     report: pageOf(finding, paths),
   }));
-  return { ...encodeSuite({ ...suite, findings: [] }), findings, reports: paths };
+  return { ...suite, findings, reports: paths };
 };

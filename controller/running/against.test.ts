@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Target } from '../../harness/core/model/target.ts';
+import type { Target } from '../../targets/catalogue/flaws.ts';
 import type { Project, SelectedPattern } from '../lookup.ts';
 import { resolveSettings } from '../options/options.ts';
 import { refuseScenarios } from '../options/validate-options.ts';

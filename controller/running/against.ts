@@ -4,12 +4,10 @@
  */
 
 import { describeServiceLevel, serviceLevelsOf } from '../../checkers/availability/slo.ts';
-import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
 import type { SystemContainer } from '../../harness/core/model/stack/container.ts';
-import type { System, Target } from '../../harness/core/model/target.ts';
+import type { System } from '../../harness/core/model/target.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import type { NodeId, VariantSettings } from '../../harness/core/model/types.ts';
-import { testsOf } from '../../harness/core/test/test.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import {
   assignImages,
@@ -25,6 +23,9 @@ import {
 import { shellWord } from '../../harness/core/util/shell.ts';
 import { displayStatus } from '../../reports/model.ts';
 import { statusLabel } from '../../reports/status.ts';
+import type { Target } from '../../targets/catalogue/flaws.ts';
+import type { Finding, SuiteResult } from '../../targets/catalogue/results.ts';
+import { testsOf } from '../../targets/catalogue/tests.ts';
 import type { SelectedPattern } from '../lookup.ts';
 import { noSuch } from '../options/values.ts';
 

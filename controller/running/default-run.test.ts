@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { Target } from '../../harness/core/model/target.ts';
-import { notebook } from '../../harness/run/notebook.fixture.ts';
+import type { Target } from '../../targets/catalogue/flaws.ts';
+import { notebook } from '../../targets/catalogue/notebook.fixture.ts';
 import { resolveSettings } from '../options/options.ts';
 import { defaultRun } from './default-run.ts';
 

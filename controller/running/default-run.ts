@@ -3,9 +3,9 @@
  * quick. The targets of the config file are run as if they were named.
  */
 import { isPlanned } from '../../harness/run/run-config.ts';
-import type { SuitePattern } from '../../harness/suite/options.ts';
 import type { Project, SelectedPattern } from '../lookup.ts';
 import { overridesOf, type Settings } from '../options/options.ts';
+import type { SuitePattern } from '../suite/options.ts';
 
 /** The built-in references are tested on many more seeds in the release suite, and each further seed adds about a sixth to the time. */
 const defaultSeeds = 3;

@@ -7,15 +7,14 @@ import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runCli } from '../../cli/testing/run-cli.ts';
 import { forgetfulConfig } from '../../cli/testing/tiny-config.ts';
-import { encodeSuite } from '../../harness/core/codec/results.ts';
-import { readSuite } from '../../harness/histories/store.ts';
+import { readSuite } from '../../targets/catalogue/read-suite.ts';
 import { lacksChromium, launchChromium } from '../../test/testing/chromium.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-large-'));
 const cli = (line: string) => runCli(folder, line.split(' '));
 const read = (path: string): string => readFileSync(join(folder, path), 'utf8');
-const flawOf = (run: string, id: string) =>
-  encodeSuite(readSuite(join(folder, run), 'findings')).findings.find(({ pattern }) => pattern.id === id)?.flaws[0];
+const testIn = (run: string, id: string) =>
+  readSuite(join(folder, run), 'findings').findings.find(({ pattern }) => pattern.id === id)?.tests[0];
 const copy = (name: string): void => cpSync(join(folder, 'large'), join(folder, name), { recursive: true });
 let output = '';
 
@@ -37,11 +36,11 @@ it('prints a line per target, and one per pattern that did not pass', () => {
 });
 
 it('stores failures and small suites as plain files, and marks the rest', () => {
-  expect(read(`large/${flawOf('large', 'broken/p0')?.fixed?.file}`)).toMatch(/^\{"t":"header"/);
-  expect(flawOf('small', 'a/p0')?.fixed?.file).toBe('a-p0.forgets.fixed.jsonl');
-  const { fixed, flawed, shrunk } = flawOf('large', 'a/p0') ?? {};
+  expect(read(`large/${testIn('large', 'broken/p0')?.shown?.file}`)).toMatch(/^\{"t":"header"/);
+  expect(testIn('small', 'a/p0')?.shown?.file).toBe('a-p0.forgets.fixed.jsonl');
+  const { shown: fixed, buggy, shrunk } = testIn('large', 'a/p0') ?? {};
   expect([fixed?.file, fixed?.omittedFile]).toEqual([undefined, 'a-p0.forgets.fixed.jsonl.omitted']);
-  const shown = readFileSync(join(folder, 'large', (shrunk?.run ?? flawed)?.compressedFile ?? ''));
+  const shown = readFileSync(join(folder, 'large', (shrunk?.run ?? buggy?.shown)?.compressedFile ?? ''));
   expect(gunzipSync(shown).toString()).toMatch(/^\{"t":"header"/);
   expect(read('large/broken-p0.html')).not.toContain('<script nonce');
 });
@@ -61,10 +60,10 @@ it('regenerates an omitted history byte for byte', async () => {
 it.each([
   ['check large/a-p1.forgets.fixed.jsonl.omitted', 0],
   ['check large/a-p2.forgets.fixed.jsonl', 0],
-  ['check large/a-p2.forgets.flawed.jsonl', 1],
+  ['check large/a-p2.forgets.buggy.jsonl', 1],
   ['convert large/a-p3.forgets.fixed.jsonl --to edn', 0],
-  ['replay large/a-p4.forgets.flawed.jsonl', 0],
-  ['shrink large/a-p5.forgets.flawed.jsonl --no-futures', 0],
+  ['replay large/a-p4.forgets.buggy.jsonl', 0],
+  ['shrink large/a-p5.forgets.buggy.jsonl --no-futures', 0],
 ])('%s', async (line, code) => {
   expect(await cli(line)).toMatchObject({ code });
 });

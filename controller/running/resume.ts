@@ -7,9 +7,11 @@
 
 import { basename, dirname, resolve } from 'node:path';
 import { HarnessError } from '../../harness/core/util/errors.ts';
-import { latestStopped, type Progress, readProgress } from '../../harness/suite/results/progress.ts';
+import { variantOf } from '../../targets/catalogue/tests.ts';
 import type { Context } from '../context.ts';
-import { longFlagOf, type ResolvedSettings, type SettingName, type Settings } from '../options/options.ts';
+import type { ResolvedSettings, Settings } from '../options/options.ts';
+import { refuseInapplicable } from '../options/refuse.ts';
+import { latestStopped, type Progress, readProgress } from '../suite/progress.ts';
 
 export interface Stopped {
   readonly id: string;
@@ -19,20 +21,6 @@ export interface Stopped {
 }
 
 const overrideNames = ['nodes', 'duration', 'rate', 'concurrency', 'workload', 'nemesis', 'faultPlan', 'set'] as const;
-const storedSettings: readonly SettingName[] = [
-  'world',
-  'grep',
-  'scenario',
-  'seed',
-  'seeds',
-  'search',
-  'skipCoverage',
-  'variant',
-  'guided',
-  'sabotage',
-  'stopEarly',
-  ...overrideNames,
-];
 
 /** @param run a folder, the ID of a run in the results folder, or `true` for the most recent interrupted run */
 export function findStopped(
@@ -41,12 +29,12 @@ export function findStopped(
   filters: readonly string[],
   run: string | true,
 ): Stopped {
-  const flag = storedSettings.find((name) => origins[name] === 'flag');
-  const [given] = flag === undefined ? filters.map((filter) => `\`${filter}\``) : [longFlagOf(flag)];
-  if (given !== undefined) {
+  refuseInapplicable([{ name: '--resume', scopes: ['resumed-run'] }], { settings, origins });
+  const [filter] = filters;
+  if (filter !== undefined) {
     throw new HarnessError({
       code: 'bad-usage',
-      message: `A resumed run keeps its original options, so ${given} cannot be given again.`,
+      message: `A resumed run keeps its original options, so \`${filter}\` cannot be given again.`,
       hint: 'Remove it, or start a new run without --resume.',
     });
   }
@@ -69,7 +57,7 @@ export function findStopped(
       hint: 'Resume it with that version, or start a new run.',
     });
   }
-  const { baseSeed: seed, seeds, variants: variant, overrides, guided, sabotage = false } = progress;
+  const { baseSeed: seed, seeds, only, overrides, guided, sabotage = false } = progress;
   const stored = Object.fromEntries(overrideNames.map((name) => [name, overrides[name]]));
   const stopEarly = overrides.stopEarly ?? false;
   return {
@@ -85,7 +73,7 @@ export function findStopped(
       scenario: progress.scenario,
       seed,
       seeds,
-      variant,
+      variant: only === undefined ? 'both' : variantOf({ label: only }),
       guided,
       sabotage,
       stopEarly,

@@ -1,33 +1,35 @@
 /** Runs the chosen tests as a suite, and publishes its results. */
 
 import { createHash, randomInt } from 'node:crypto';
-import type { Finding, Shard, SuiteResult } from '../../harness/core/model/finding.ts';
+import type { Shard } from '../../harness/core/model/finding.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
-import { isOpenEnded, isResized, kindOfPattern } from '../../harness/core/test/test.ts';
+import { isOpenEnded, isResized } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import { configFlags, shellWord } from '../../harness/core/util/shell.ts';
-import { createCompactStore } from '../../harness/histories/compact.ts';
 import type { RunGroup } from '../../harness/histories/retention.ts';
 import { largeSuite } from '../../harness/histories/store.ts';
-import { withSabotage } from '../../harness/run/clients/sabotage.ts';
+import { overridesOfPoints } from '../../harness/loop/points/runner.ts';
+import type { SearchPlan } from '../../harness/loop/search/budget.ts';
 import type { WorldFactory } from '../../harness/run/run.ts';
 import type { Overrides } from '../../harness/run/run-config.ts';
-import { overridesOfPoints } from '../../harness/suite/runners/point-runner.ts';
-import { runSuite } from '../../harness/suite/suite.ts';
-import type { SearchPlan } from '../../harness/suite/trials/search.ts';
 import { type SuiteStart, targetsOf } from '../../reports/reporter.ts';
+import type { Finding, SuiteResult } from '../../targets/catalogue/results.ts';
+import { withSabotage } from '../../targets/catalogue/sabotage.ts';
+import { kindOfPattern } from '../../targets/catalogue/tests.ts';
 import type { Context } from '../context.ts';
 import type { Project, SelectedPattern } from '../lookup.ts';
 import { allowAddressFlags } from '../options/allowed-addresses.ts';
 import { pipelineOf, shardOf } from '../options/ci-options.ts';
 import { flagsOf, overridesOf, type Settings } from '../options/options.ts';
 import { pointFlags, pointSelectionOf, runsSuite, suiteFlags } from '../options/points.ts';
+import { createCompactStore } from '../results/compact.ts';
 import { knownViolations } from '../results/known-failures.ts';
 import { isAcceptable } from '../results/outcome.ts';
 import { type Published, publish, type Request } from '../results/publish.ts';
 import type { JsonOf } from '../results/reporting.ts';
+import { runSuite } from '../suite/suite.ts';
 import { imageFlags } from './against.ts';
 import type { Clusters } from './clusters.ts';
 import type { Stopped } from './resume.ts';
@@ -82,7 +84,7 @@ const sabotageTries = { sim: 20, docker: 3, process: 3 } as const;
 
 export async function runChosen(context: Context, request: SuiteRequest): Promise<Published> {
   const { settings, project, clusters, stopped, program, configuration } = request;
-  const { world, seeds = defaultSeeds(request), variant, workers, guided, repeat, sabotage } = settings;
+  const { world, seeds = defaultSeeds(request), workers, sabotage } = settings;
   const chosen = sabotage ? withSabotage(request.chosen, project.registry.workloads) : request.chosen;
   const reported = [...chosen, ...(request.leftOut ?? [])];
   const { version, variables } = context;
@@ -130,8 +132,7 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
       world,
       baseSeed,
       seeds,
-      variants: variant,
-      scenario: settings.scenario,
+      flags: settings,
       store: compact?.store ?? store,
       version,
       overrides,
@@ -139,14 +140,10 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
         ...pointSelectionOf(hasKnownFailure ? { ...settings, keepGoing: true } : settings),
         ...defined({ filters: request.filters, replayed: context.replayed }),
       },
-      guided,
-      repeat,
       stopAtFailure: settings.seeds === undefined && !hasKnownFailure,
-      shrinkFirst: settings.bail,
-      shrinkFor: settings.shrinkFor,
       registry: project.registry,
       registryUrl: project.url,
-      ...defined({ workers, shard, search, resume: stopped?.progress }),
+      ...defined({ shard, search, resume: stopped?.progress }),
       ...defined({ createDockerWorld: clusters?.createWorld ?? program?.createWorld }),
       ...(sabotage ? { tries: Math.max(seeds, sabotageTries[world]) } : {}),
       // Each kept cluster replaces the previous one, so they must run one at a time.
@@ -165,11 +162,9 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
 }
 
 function searchOf({ stored, chosen, settings }: SuiteRequest): SearchPlan | undefined {
-  const { search: time, keepGoing, skipCoverage } = settings;
+  const { search: time } = settings;
   const canSearch = chosen.some(({ pattern }) => pattern.controls?.some(isOpenEnded));
-  return time !== undefined && canSearch
-    ? { kind: 'timed', time, keepGoing, watchesCode: !skipCoverage }
-    : stored?.plan;
+  return time !== undefined && canSearch ? { kind: 'timed', time } : stored?.plan;
 }
 
 /** The live display would erase what a user's suite prints. */

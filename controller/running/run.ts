@@ -1,10 +1,10 @@
 /** `pitchpole run`: runs failure patterns on many seeds. The findings decide the exit code. */
 
-import type { SuiteResult } from '../../harness/core/model/finding.ts';
 import type { DownloadOptions } from '../../harness/core/model/target.ts';
-import { kindOfPattern, testsOf, variantsOf } from '../../harness/core/test/test.ts';
 import { runConfigOf } from '../../harness/run/run-config.ts';
 import { refuseUninstalled } from '../../harness/run/uninstalled.ts';
+import type { SuiteResult } from '../../targets/catalogue/results.ts';
+import { kindOfPattern, testsOf, variantsOf } from '../../targets/catalogue/tests.ts';
 import { configurableTarget } from '../configuration/choose.ts';
 import type { Context } from '../context.ts';
 import {
@@ -19,7 +19,7 @@ import {
 import { settleWithNames } from '../maelstrom/node-names.ts';
 import { asProgram } from '../maelstrom/options.ts';
 import { scenarioList, searchHints, underFlags, underList, withinBudget, withScenario } from '../options/contracts.ts';
-import { overridesOf, type ResolvedSettings, type Settings } from '../options/options.ts';
+import { overridesOf, programSettings, type ResolvedSettings, type Settings } from '../options/options.ts';
 import {
   refuseInapplicable,
   refuseNodesKey,
@@ -28,7 +28,6 @@ import {
   testSubject,
   worldSubject,
 } from '../options/refuse.ts';
-import { programSettings } from '../options/restrictions.ts';
 import { refuseNemeses, refuseScenarios, refuseWorkload } from '../options/validate-options.ts';
 import { lastResult } from '../results/folder.ts';
 import { refuseNights } from '../results/nights.ts';

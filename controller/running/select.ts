@@ -1,10 +1,10 @@
 /** Chooses the patterns of `pitchpole run`. */
 
-import type { Target } from '../../harness/core/model/target.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { isPlanned } from '../../harness/run/run-config.ts';
 import { hasImageTools } from '../../harness/run/uninstalled.ts';
+import type { Target } from '../../targets/catalogue/flaws.ts';
 import { type Project, type SelectedPattern, selectPatterns } from '../lookup.ts';
 import { overridesOf, type ResolvedSettings, type Settings } from '../options/options.ts';
 import { underSet } from '../options/set.ts';
@@ -57,7 +57,7 @@ export const isOwnService = (target: Target, { config }: Project): boolean =>
 
 /** The fault matrix only adds faults to the fixed variant's own load in the simulator. Otherwise it runs only if it is named. */
 const wantsFaultMatrix = (settings: Settings): boolean =>
-  settings.world === 'sim' && settings.variant !== 'flawed' && !settings.sabotage && isPlanned(overridesOf(settings));
+  settings.world === 'sim' && settings.variant !== 'buggy' && !settings.sabotage && isPlanned(overridesOf(settings));
 
 /**
  * Patterns that were named stay in the list and are reported as skipped. Without names, only those that run in this world are

@@ -1,8 +1,8 @@
 /** Decides which services run in the simulator, and prepares them. */
 
-import type { Target } from '../../harness/core/model/target.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import { emptyRootVariable, type Provenance, type WorldKind } from '../../harness/core/model/types.ts';
+import type { Target } from '../../targets/catalogue/flaws.ts';
 import type { Context } from '../context.ts';
 import type { Project, SelectedPattern } from '../lookup.ts';
 import type { ResolvedSettings } from '../options/options.ts';

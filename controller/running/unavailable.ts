@@ -1,8 +1,8 @@
 /** Keeps a target that cannot be prepared in the suite, so that the reports name it and the other targets still run. */
 
-import type { Target } from '../../harness/core/model/target.ts';
 import { HarnessError, messageWithHint } from '../../harness/core/util/errors.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
+import type { Target } from '../../targets/catalogue/flaws.ts';
 import type { SelectedPattern } from '../lookup.ts';
 
 /** Marks the patterns of each target for which `prepare` throws. @throws HarnessError if no target is left */

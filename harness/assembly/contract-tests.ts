@@ -1,6 +1,6 @@
 /** The tests that a service gets from `implements`. */
 
-import type { FailurePattern } from '../core/model/target.ts';
+import type { Pattern } from '../core/model/target.ts';
 import { defined } from '../core/util/defined.ts';
 import { crashStatesOf, whyInapplicable } from '../crash-states/pattern.ts';
 import type { ContractService, ContractTests } from '../service/contracts/contract.ts';
@@ -11,11 +11,11 @@ import type { Service } from '../service/service.ts';
 /** A pattern is called `kv/split-brain`, or `kv/consensus-split-brain` if another test of the service has that name. */
 export function testsOfContracts(
   service: ContractService,
-  others: readonly FailurePattern[],
-): ContractTests & { readonly optionalPatterns: readonly FailurePattern[] } {
+  others: readonly Pattern[],
+): ContractTests & { readonly optionalPatterns: readonly Pattern[] } {
   const all = service.contracts.map((contract) => contract.testsFor(service));
   const patterns = all.flatMap((tests) => tests.patterns);
-  const isShared = (pattern: FailurePattern): boolean =>
+  const isShared = (pattern: Pattern): boolean =>
     patterns.some((other) => other !== pattern && other.id === pattern.id) ||
     others.some(({ id }) => id === `${service.name}/${pattern.id}`);
   const named = patterns.map((pattern) => ({

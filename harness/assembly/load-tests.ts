@@ -5,15 +5,7 @@ import { nemesesOf } from '../core/faults/fault-plan.ts';
 import { actionsWorkload } from '../core/measure/application.ts';
 import { milliseconds, seconds } from '../core/model/define.ts';
 import { hookFault } from '../core/model/steps.ts';
-import type {
-  ClientFactory,
-  FailurePattern,
-  FaultPlan,
-  FaultRule,
-  Range,
-  Scenario,
-  System,
-} from '../core/model/target.ts';
+import type { ClientFactory, FaultPlan, FaultRule, Pattern, Range, Scenario, System } from '../core/model/target.ts';
 import type { JsonObject, Nanos, NodeId, VariantSettings, WorldKind } from '../core/model/types.ts';
 import type { Checker } from '../core/model/verdict.ts';
 import { HarnessError } from '../core/util/errors.ts';
@@ -61,10 +53,7 @@ const load = {
 const usualDuration = seconds(10);
 
 /** @param services the nodes that receive faults, by service name */
-export function patternsOf(
-  service: TestedService,
-  services: Readonly<Record<string, readonly NodeId[]>>,
-): FailurePattern[] {
+export function patternsOf(service: TestedService, services: Readonly<Record<string, readonly NodeId[]>>): Pattern[] {
   const workloads = Object.keys(service.clients);
   const nodes = Object.values(services).flat();
   const tests = Object.entries(testsOf(service, nodes));
@@ -256,7 +245,7 @@ export function loadScenarioOf(service: TestedService, workload: string, { aimsR
   };
 }
 
-function patternOf(service: TestedService, workload: string, test: string, plan: Plan): FailurePattern {
+function patternOf(service: TestedService, workload: string, test: string, plan: Plan): Pattern {
   const { name, worlds } = service;
   const isBaseline = plan.faults.length === 0;
   const scenario = loadScenarioOf(service, workload, plan);
@@ -268,7 +257,6 @@ function patternOf(service: TestedService, workload: string, test: string, plan:
       symptoms: `A failure means that ${name} violated a guarantee of the ${workload} workload.`,
     },
     worlds,
-    flaws: [],
     controls: [
       {
         name: test,

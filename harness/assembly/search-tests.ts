@@ -1,14 +1,14 @@
 /** The test `generated` of each workload in `clients`. The search itself is in `workloads`, which the harness cannot import. */
 
 import { containerChangeNames } from '../core/model/stack/container.ts';
-import type { FailurePattern, Scenario } from '../core/model/target.ts';
+import type { Pattern, Scenario } from '../core/model/target.ts';
 import { mistake } from '../service/mistakes.ts';
 import { promisesMadeBy, type SearchedService } from '../service/promises.ts';
 import type { Service } from '../service/service.ts';
 import { loadScenarioOf, type TestedService, testNameOf } from './load-tests.ts';
 
 /** Turns the scenario of a workload without faults into the pattern that searches with it. */
-export type SearchPattern = (service: SearchedService, load: Scenario) => Omit<FailurePattern, 'id' | 'worlds'>;
+export type SearchPattern = (service: SearchedService, load: Scenario) => Omit<Pattern, 'id' | 'worlds'>;
 
 /** The generator may go this fast, and the search decides how much of that is used. */
 const highestRate = 1000;
@@ -22,7 +22,7 @@ export function searchTestsOf(
   tested: TestedService,
   layout: Pick<SearchedService, 'nodes' | 'clientNodes'>,
   patternOf: SearchPattern,
-): FailurePattern[] {
+): Pattern[] {
   const [promise] = promisesMadeBy(service);
   if (promise === undefined) return [];
   const workloads = Object.keys(service.clients ?? {});

@@ -1,5 +1,6 @@
 /** The copies that the containers get, with Redis and PostgreSQL as the formats. */
 import { expect, it } from 'vitest';
+import type { SuiteResult } from '../../targets/catalogue/results.ts';
 import { syntax as consul } from '../../targets/systems/consul/configuration/syntax.ts';
 import { syntax as etcd } from '../../targets/systems/etcd/configuration/syntax.ts';
 import { syntax as mysql } from '../../targets/systems/mysql/configuration/syntax.ts';
@@ -7,7 +8,6 @@ import { hbaSyntax } from '../../targets/systems/postgres/configuration/syntax.t
 import { postgres } from '../../targets/systems/postgres/patterns.ts';
 import { redis } from '../../targets/systems/redis/patterns.ts';
 import { configured } from '../../targets/systems/testing/configured.ts';
-import type { SuiteResult } from '../core/model/finding.ts';
 import type { Connection } from '../core/model/target.ts';
 import { settingResults } from './effects.ts';
 import { withConfiguration } from './result.ts';

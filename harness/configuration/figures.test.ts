@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import type { RunResult } from '../../targets/catalogue/results.ts';
 import { milliseconds, seconds } from '../core/model/define.ts';
-import type { RunResult } from '../core/model/finding.ts';
 import type { History } from '../core/model/types.ts';
 import { figureOf } from './figures.ts';
 

@@ -2,14 +2,14 @@
 import { injectedFaults, loadOperations } from '../core/measure/phases.ts';
 import type { Deployment, Probe } from '../core/model/configuration.ts';
 import { type Guarantee, guarantees } from '../core/model/configuration-report.ts';
-import type { FailurePattern, Scenario, Target } from '../core/model/target.ts';
+import type { Pattern, Scenario, Target } from '../core/model/target.ts';
 import type { History } from '../core/model/types.ts';
 import { type Checker, unknown, valid } from '../core/model/verdict.ts';
 
 export interface PlannedProbe {
   readonly guarantee: Guarantee;
   readonly probe: Probe;
-  readonly pattern: FailurePattern;
+  readonly pattern: Pattern;
 }
 
 const titles: Readonly<Record<Guarantee, string>> = {
@@ -32,7 +32,7 @@ export function planProbes(target: Target, wanted: Deployment['guarantees']): Pl
     const probe = wanted[guarantee];
     return 'scenario' in probe ? [{ guarantee, probe }] : [];
   });
-  const patterns = new Map<Scenario, FailurePattern>();
+  const patterns = new Map<Scenario, Pattern>();
   return probes.map(({ guarantee, probe }) => {
     const { nodes: _, ...scenario } = probe.scenario;
     const sharing = probes.filter((other) => other.probe.scenario === probe.scenario).map((other) => other.guarantee);
@@ -45,7 +45,6 @@ export function planProbes(target: Target, wanted: Deployment['guarantees']): Pl
       id: configPatternId(target.name, guarantee),
       title: titles[guarantee],
       worlds: ['docker'],
-      flaws: [],
       controls: [{ name: guarantee, about: probe.about, scenario: { ...scenario, checkers } }],
     };
     patterns.set(probe.scenario, pattern);

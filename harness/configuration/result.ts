@@ -3,7 +3,7 @@
 import { type ConfigurationReport, placeText, type StartResult } from '../core/model/configuration-report.ts';
 import type { Finding, SuiteResult } from '../core/model/finding.ts';
 import type { Scenario } from '../core/model/target.ts';
-import { testOf } from '../core/test/test.ts';
+import { testOfControl } from '../core/test/test.ts';
 import type { Configured } from './configure.ts';
 import { badUsage } from './files.ts';
 import { guaranteeResults } from './guarantees.ts';
@@ -75,13 +75,12 @@ function startFinding(target: string, { outcome, message, file, line, server = '
       id: configPatternId(target, 'start'),
       title: 'The system starts and serves with the configuration',
       worlds: ['docker'],
-      flaws: [],
       controls: [control],
     },
     target,
     world: 'docker',
     outcome: ending.outcome,
     milliseconds: 0,
-    tests: [{ test: testOf(control), ...ending, because, ...counts }],
+    tests: [{ test: testOfControl(control), ...ending, because, ...counts }],
   };
 }

@@ -116,7 +116,7 @@ const killedError = ({ node }: StartUpError): HarnessError =>
 const slowdown = (): number => Math.min(3, Math.max(1, Math.round((loadavg()[0] ?? 0) / availableParallelism())));
 
 const headerOf = ({ name, reference, roles, defaultNodes }: Target): HistoryHeader => ({
-  pitchpole: 1,
+  pitchpole: 2,
   target: name,
   pattern: configPatternId(name, 'start'),
   world: 'docker',

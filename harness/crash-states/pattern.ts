@@ -1,6 +1,6 @@
 /** The pattern `crash-states` of a contract that keeps data. `explorer.ts` has its run. */
 import { seconds } from '../core/model/define.ts';
-import type { FailurePattern } from '../core/model/target.ts';
+import type { Pattern } from '../core/model/target.ts';
 import type { ExploreOptions, Explorer } from '../core/test/points.ts';
 import type { TestDefinition } from '../core/test/test.ts';
 import type { ContractService } from '../service/contracts/contract.ts';
@@ -20,7 +20,7 @@ export function whyInapplicable(
 }
 
 /** @param prefix tells it from that of another contract of the service */
-export function crashStatesOf(service: ContractService, store: Store, prefix: string): FailurePattern {
+export function crashStatesOf(service: ContractService, store: Store, prefix: string): Pattern {
   function explore(options: ExploreOptions): Explorer {
     const reason = whyInapplicable(service, store);
     if (reason !== undefined) throw untestable(reason);
@@ -47,7 +47,6 @@ export function crashStatesOf(service: ContractService, store: Store, prefix: st
     id: `${service.name}/${prefix}${testName}`,
     title: `${service.name} with a crash at each step of its writes`,
     worlds: ['docker'],
-    flaws: [],
     controls: [test],
   };
 }

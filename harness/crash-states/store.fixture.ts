@@ -125,7 +125,7 @@ export async function explore(
     state.now += Math.ceil(duration);
   }
   const recorder = createRecorder({
-    pitchpole: 1,
+    pitchpole: 2,
     target: 'db',
     world: 'docker',
     seed: 1,

@@ -16,7 +16,7 @@ import { forEachLine } from './json-lines.ts';
 import { excerpt, problemOf } from './line-schema.ts';
 import { createSharing, type Share } from './sharing.ts';
 import type { Text } from './text.ts';
-import { upgradeHistory } from './upgrade/history.ts';
+import { upgradeHistory, upgradeLine } from './upgrade/history.ts';
 
 export interface ReadHistory {
   readonly history: History;
@@ -136,7 +136,7 @@ const refusal = (file: string, line: number, what: string, hint?: string): Harne
 function parseLine(raw: string, file: string, number: number): HistoryLine {
   let value: unknown;
   try {
-    value = JSON.parse(raw);
+    value = upgradeLine(JSON.parse(raw));
   } catch (cause) {
     throw refusal(file, number, `expected a line of JSON, found \`${excerpt(raw)}\` (${(cause as Error).message})`);
   }
@@ -180,7 +180,7 @@ function createOrderCheck(): (line: HistoryLine, builder: Builder) => string | u
         if (line.at < operation.calledAt) return badReturn(line, `before its call, at ${line.at}`);
         return undefined;
       }
-      case 'strike':
+      case 'fault':
         if (injected.has(line.id)) return `fault ${line.id} is injected a second time`;
         injected.add(line.id);
         return undefined;

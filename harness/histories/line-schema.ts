@@ -89,11 +89,11 @@ const event = object({
 
 const schemas: Readonly<Record<HistoryLine['t'], LineSchema>> = {
   header: object({
-    pitchpole: oneOf(1),
+    pitchpole: oneOf(2),
     target: string,
     pattern: optional(string),
-    flaw: optional(string),
-    twin: optional(oneOf('flawed', 'fixed')),
+    test: optional(string),
+    label: optional(string),
     world: oneOf('sim', 'docker', 'process'),
     programs: optional(oneOf(true)),
     seed: number,
@@ -122,12 +122,12 @@ const schemas: Readonly<Record<HistoryLine['t'], LineSchema>> = {
         set: optional(record),
       }),
     ),
-    cameFrom: optional(oneOf('sim', 'docker')),
+    sourceWorld: optional(oneOf('sim', 'docker')),
     schedule: listOf(object({ nemesis: string, options: record, at: time, lasts: time, stream: optional(count) })),
     load: optional(
       object({ duration: time, rate: time, recoverWithin: optional(time), failover: optional(oneOf(true)) }),
     ),
-    story: optional(
+    script: optional(
       object({
         duration: time,
         operations: listOf(
@@ -154,7 +154,7 @@ const schemas: Readonly<Record<HistoryLine['t'], LineSchema>> = {
   }),
   invoke: invocation,
   return: completed,
-  strike: object({
+  fault: object({
     id: count,
     nemesis: string,
     options: record,

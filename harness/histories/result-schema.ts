@@ -1,8 +1,9 @@
-/** Validates `result.json` and `progress.json` before the codec reads them (`harness/core/codec`). */
-import { z } from 'zod';
+/** Validates `result.json` and `progress.json`. */
 
-const status = z.enum(['reproduced', 'not-reproduced', 'regressed', 'unknown', 'crashed']);
-const run = z.looseObject({
+import { z } from 'zod';
+import { outcomes } from '../core/test/outcome.ts';
+
+export const run = z.looseObject({
   seed: z.number(),
   valid: z.enum(['valid', 'unknown', 'invalid']),
   verdicts: z.array(z.looseObject({ checker: z.string(), summary: z.string() })),
@@ -10,42 +11,39 @@ const run = z.looseObject({
   compressedFile: z.string().optional(),
   omittedFile: z.string().optional(),
 });
-const flaw = z.looseObject({ name: z.string(), about: z.string() });
-export const suiteSchema = z.looseObject({
+export const test = z.looseObject({ name: z.string(), about: z.string() });
+export const pattern = z.looseObject({ id: z.string(), title: z.string() });
+export const suite = z.looseObject({
   id: z.string(),
   version: z.string(),
   world: z.enum(['sim', 'docker', 'process']),
   baseSeed: z.number(),
-  findings: z.array(
-    z.looseObject({
-      pattern: z.looseObject({ id: z.string(), title: z.string(), flaws: z.array(flaw) }),
-      target: z.string(),
-      status,
-      flaws: z.array(
-        z.looseObject({ flaw, status, because: z.string(), flawed: run.optional(), fixed: run.optional() }),
-      ),
-    }),
-  ),
 });
 
-const result = { tried: z.number(), operations: z.number(), faults: z.number() };
+const outcome = z.enum(outcomes);
+const tests = z.array(z.looseObject({ test, outcome, because: z.string(), shown: run.optional() }));
+export const resultSchema = suite.extend({
+  pitchpole: z.literal(2),
+  findings: z.array(z.looseObject({ pattern, target: z.string(), outcome, tests })),
+});
+
 export const progressSchema = z.looseObject({
+  pitchpole: z.literal(2),
   version: z.string(),
   baseSeed: z.number(),
   seeds: z.number(),
-  twins: z.enum(['both', 'flawed', 'fixed']),
+  only: z.string().optional(),
   overrides: z.looseObject({}),
-  breed: z.boolean().optional(),
+  guided: z.boolean(),
   sabotage: z.boolean().optional(),
   shard: z.looseObject({ index: z.number(), of: z.number() }).optional(),
   patterns: z.array(z.string()),
   scenario: z.string().optional(),
   brief: z.array(z.string()).optional(),
-  flaws: z.record(
+  tests: z.record(
     z.string(),
     z.looseObject({
-      searched: z.looseObject({ kind: z.literal('search'), ...result }),
-      acquitted: z.looseObject({ kind: z.literal('acquit'), ...result }),
+      verified: z.looseObject({ tried: z.number(), operations: z.number(), faults: z.number() }),
       done: z.array(z.tuple([z.number(), z.number()])),
     }),
   ),

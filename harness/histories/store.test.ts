@@ -2,13 +2,14 @@ import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFi
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { decodeFinding } from '../core/codec/results.ts';
+import { nemeses, notebook, scenario, workloads } from '../../targets/catalogue/notebook.fixture.ts';
+import { readSuite } from '../../targets/catalogue/read-suite.ts';
+import type { SuiteResult } from '../../targets/catalogue/results.ts';
+import { testOf } from '../../targets/catalogue/tests.ts';
 import { linesOf } from '../core/history/history.ts';
-import type { SuiteResult } from '../core/model/finding.ts';
 import { HarnessError } from '../core/util/errors.ts';
-import { nemeses, notebook, scenario, workloads } from '../run/notebook.fixture.ts';
 import { runOnce } from '../run/run.ts';
-import { createRunId, createStore, latestRun, listLogs, parseHistory, readHistory, readSuite } from './store.ts';
+import { createRunId, createStore, latestRun, listLogs, parseHistory, readHistory } from './store.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -94,7 +95,7 @@ describe('a malformed history is refused with file, line and field', () => {
   test.each([
     ['', 'h.jsonl:1: the file is empty'],
     ['{"t":"end","at":9}\n', 'h.jsonl:1: expected the header, found a line of type `end`'],
-    [header.replace('"pitchpole":1', '"pitchpole":2'), 'h.jsonl:1: `pitchpole` of a line of type `header`: '],
+    [header.replace('"pitchpole":1', '"pitchpole":3'), 'h.jsonl:1: `pitchpole` of a line of type `header`: '],
     [`${header}\nnonsense\n${end}\n`, 'h.jsonl:2: expected a line of JSON, found `nonsense`'],
     [`${header}\n\n${end}\n`, 'h.jsonl:2: expected a line of the history, found an empty one'],
     [`${header}\n{"t":"dance"}\n`, 'h.jsonl:2: expected a line whose `t` is one of header, invoke, return'],
@@ -135,37 +136,28 @@ describe('a malformed history is refused with file, line and field', () => {
 describe('the result of a suite', () => {
   const suite = async (): Promise<SuiteResult> => {
     const pattern = notebook.patterns[0];
-    const flaw = pattern?.flaws[0];
+    const flaw = pattern?.flaws?.[0];
     if (pattern === undefined || flaw === undefined) throw new Error('the fixture has no pattern');
     const { history, interrupted: _, ...result } = await run();
     const found = {
-      flaw,
-      status: 'reproduced',
+      test: testOf(flaw),
+      outcome: 'PASS',
       because: 'it was',
-      flawed: { ...result, file: 'h.jsonl', history },
-      flawedTried: 1,
-      fixedTried: 0,
-      fixedConvicted: [],
-      fixedUnknown: 0,
+      buggy: { tried: 1, shown: { ...result, file: 'h.jsonl', history } },
+      tried: 0,
+      failedSeeds: [],
+      inconclusive: 0,
       operations: 1,
       faults: 0,
     } as const;
     return {
+      pitchpole: 2,
       id: 'run',
       version: '0',
       world: 'sim',
       baseSeed: 1,
       seeds: 1,
-      findings: [
-        decodeFinding({
-          pattern,
-          target: 'notebook',
-          world: 'sim',
-          status: 'reproduced',
-          flaws: [found],
-          milliseconds: 1,
-        }),
-      ],
+      findings: [{ pattern, target: 'notebook', world: 'sim', outcome: 'PASS', tests: [found], milliseconds: 1 }],
       milliseconds: 1,
       interrupted: false,
       environment: {},
@@ -175,15 +167,15 @@ describe('the result of a suite', () => {
   test('is read back with its histories, and without functions', async () => {
     const result = await suite();
     const store = createStore(folder, 'run');
-    const flawed = result.findings[0]?.tests[0]?.buggy?.shown;
-    if (flawed?.history === undefined) throw new Error('no history');
+    const buggy = result.findings[0]?.tests[0]?.buggy?.shown;
+    if (buggy?.history === undefined) throw new Error('no history');
     const lines: string[] = [];
     await run((line) => lines.push(line));
     store.saveHistory('h.jsonl', lines);
     store.saveResult(result);
     expect(readFileSync(join(folder, 'run', 'result.json'), 'utf8')).not.toContain('"operations": [');
     const again = readSuite(store.folder);
-    expect(again.findings[0]?.tests[0]?.buggy?.shown?.history).toEqual(flawed.history);
+    expect(again.findings[0]?.tests[0]?.buggy?.shown?.history).toEqual(buggy.history);
     expect(again.findings[0]?.pattern.card).toEqual(result.findings[0]?.pattern.card);
     expect(again.findings[0]?.tests[0]?.test.signal?.quote).toBe('numbers go missing');
     expect(readdirSync(store.folder).toSorted()).toEqual(['h.jsonl', 'result.json']);

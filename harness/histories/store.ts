@@ -19,13 +19,10 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { decodeSuite, encodeSuite } from '../core/codec/results.ts';
-import type * as stored from '../core/codec/stored.ts';
 import { keptDiskSuffix } from '../core/disks/traced-store.ts';
 import type { RunResult, SuiteResult } from '../core/model/finding.ts';
-import type { Control, FailurePattern } from '../core/model/target.ts';
+import type { Control, Pattern } from '../core/model/target.ts';
 import type { NodeId } from '../core/model/types.ts';
-import { mapRuns } from '../core/test/map-runs.ts';
 import { traceName } from '../core/trace/trace.ts';
 import { HarnessError, isDiskFull } from '../core/util/errors.ts';
 import {
@@ -36,7 +33,8 @@ import {
   readHistory as readUncompressed,
   writeHistory,
 } from './history-file.ts';
-import { suiteSchema } from './result-schema.ts';
+import { resultSchema } from './result-schema.ts';
+import { format1Schema, isFormat1 } from './upgrade/format-1.ts';
 import { upgradeResult } from './upgrade/result.ts';
 
 export { parseHistory };
@@ -69,7 +67,7 @@ export interface StoreOptions {
   full?(): void;
 }
 
-/** A suite with more patterns than this stores less (`compact.ts`). */
+/** A suite with more patterns than this stores less. */
 export const largeSuite = 20;
 
 /** Bytes for a report with the histories of a few runs. */
@@ -120,7 +118,7 @@ export function createStore(root: string, wanted: string, options: StoreOptions 
       // Indentation nearly doubles the size.
       const indent = result.findings.length > largeSuite ? undefined : 1;
       // The rename is atomic, so a reader never sees a partial file.
-      writeFileSync(`${file}.part`, `${JSON.stringify(encodeSuite(result), withoutHistories, indent)}\n`);
+      writeFileSync(`${file}.part`, `${JSON.stringify(result, withoutHistories, indent)}\n`);
       renameSync(`${file}.part`, file);
     },
   };
@@ -184,14 +182,14 @@ export function createRunId(baseSeed: number, date: Date): string {
   return `${stamp}-${(baseSeed >>> 0).toString(16).padStart(8, '0')}`;
 }
 
-/** Relative to the run's folder: `consensus-split-brain.stale-read.flawed.jsonl`. */
-export const historyName = ({ id }: FailurePattern, { name }: Control, what: string): string =>
+/** Relative to the run's folder: `kv-split-brain.leader-paused.run.jsonl`. */
+export const historyName = ({ id }: Pattern, { name }: Control, what: string): string =>
   `${id}.${name}.${what}.jsonl`.replaceAll('/', '-');
 
 /** The common prefix of a history's log files: the output of node `n1` is in `<prefix>.n1.log`. */
 export const logsName = (history: string): string => history.replace(/\.jsonl$/, '');
 
-/** The name of one history, such as `fixed`, can be the start of another's, which goes on with its seed. */
+/** The name of one history, such as `run`, can be the start of another's, which goes on with its seed. */
 const ofOtherHistory = /^0x[\da-f]{8}[.-]/;
 
 /** Lists the trace and the log files of a history's run, nodes first and then helpers. A process without output has no file. */
@@ -247,11 +245,11 @@ export function readHistory(file: string): ReadHistory {
 }
 
 /**
- * Reads a saved suite, including its histories unless `wanted` is `findings`. Omitted histories are not regenerated.
+ * Reads the `result.json` of any release, without its histories.
  *
  * @throws HarnessError (`bad-input`) if the folder has no valid result.
  */
-export function readSuite(folder: string, wanted: 'histories' | 'findings' = 'histories'): SuiteResult {
+export function readResult(folder: string): SuiteResult {
   const file = join(folder, resultName);
   let text: string;
   try {
@@ -275,7 +273,7 @@ export function readSuite(folder: string, wanted: 'histories' | 'findings' = 'hi
       cause,
     });
   }
-  const parsed = suiteSchema.safeParse(value);
+  const parsed = (isFormat1(value) ? format1Schema : resultSchema).safeParse(value);
   if (!parsed.success) {
     const issue = parsed.error.issues[0];
     throw new HarnessError({
@@ -284,21 +282,9 @@ export function readSuite(folder: string, wanted: 'histories' | 'findings' = 'hi
       hint: 'Run the patterns again.',
     });
   }
-  const suite = upgradeResult(decodeSuite(value as stored.SuiteResult));
-  return wanted === 'findings' ? suite : withHistories(suite, folder);
+  return isFormat1(value) ? upgradeResult(value) : (value as SuiteResult);
 }
 
 const resultName = 'result.json';
 
 export const withoutHistories = (key: string, value: unknown): unknown => (key === 'history' ? undefined : value);
-
-/** Loads the histories of a result that was read from this folder. */
-export const withHistories = (suite: SuiteResult, folder: string): SuiteResult => ({
-  ...suite,
-  findings: suite.findings.map((finding) =>
-    mapRuns(finding, (run) => {
-      const file = run.file ?? run.compressedFile;
-      return file === undefined ? run : { ...run, history: readHistory(join(folder, file)).history };
-    }),
-  ),
-});

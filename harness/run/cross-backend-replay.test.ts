@@ -17,7 +17,7 @@ const fault = (nemesis: string, from: number, skipped?: string): Fault => ({
 
 const historyOf = (...faults: readonly Fault[]): History => ({
   header: {
-    pitchpole: 1,
+    pitchpole: 2,
     target: 'notebook',
     world: 'sim',
     seed: 1,

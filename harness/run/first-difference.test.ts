@@ -2,14 +2,14 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { encodeSuite } from '../core/codec/results.ts';
+import { runSuite } from '../../controller/suite/suite.ts';
+import type { Flaw } from '../../targets/catalogue/flaws.ts';
+import * as registry from '../../targets/catalogue/notebook.fixture.ts';
+import { notebook, patternOf, scenario } from '../../targets/catalogue/notebook.fixture.ts';
 import type { NodeFactory } from '../core/model/node.ts';
-import type { Flaw, Target } from '../core/model/target.ts';
+import type { Target } from '../core/model/target.ts';
 import { createStore } from '../histories/store.ts';
-import { runSuite } from '../suite/suite.ts';
 import { firstDifference } from './first-difference.ts';
-import * as registry from './notebook.fixture.ts';
-import { notebook, patternOf, scenario } from './notebook.fixture.ts';
 import { runOnce, type WorldFactory } from './run.ts';
 
 let folder: string;
@@ -47,21 +47,20 @@ const suite = (target: Target, seeds: number) =>
   runSuite({
     patterns: [{ target, pattern }],
     world: 'sim',
-    variants: 'fixed',
+    flags: { variant: 'fixed', workers: 0 },
     baseSeed: 7,
     seeds,
     store: createStore(folder, 'run'),
     registry: { ...registry, targets: { notebook: target } },
     registryUrl: import.meta.url,
-    workers: 0,
     version: '0',
     environment: {},
-  }).then(encodeSuite);
+  });
 
 test('detects a nondeterministic target and names the first differing event', async () => {
   const { findings } = await suite(nondeterministic(1), 3);
-  expect(findings[0]?.status).toBe('crashed');
-  expect(findings[0]?.flaws[0]?.because).toMatch(
+  expect(findings[0]?.outcome).toBe('ERROR');
+  expect(findings[0]?.tests[0]?.because).toMatch(
     /^seed 0x00000007: the run is not deterministic; the first event that differs is number \d+: (?=.*a timer of n2 fired at 0\.10\d+ s).*; then /,
   );
 });
@@ -69,7 +68,7 @@ test('detects a nondeterministic target and names the first differing event', as
 test('checks every twentieth seed, so later nondeterminism is detected too', async () => {
   // Seeds 7 (twice) to 26 are deterministic. Seed 27, the 22nd run, differs from its repetition.
   const { findings } = await suite(nondeterministic(23), 25);
-  expect(findings[0]?.flaws[0]?.because).toMatch(/^seed 0x0000001b: the run is not deterministic/);
+  expect(findings[0]?.tests[0]?.because).toMatch(/^seed 0x0000001b: the run is not deterministic/);
 });
 
 test('a deterministic target passes the check', async () => {
@@ -85,7 +84,7 @@ test('a deterministic target passes the check', async () => {
     });
   expect(await firstDifference(run)).toMatch(/^5 more pairs of executions were identical/);
   const { findings } = await suite({ ...notebook, patterns: [pattern] }, 3);
-  expect(findings[0]?.status).toBe('reproduced');
+  expect(findings[0]?.outcome).toBe('PASS');
 });
 
 test('reports a message that differs only in its content', async () => {

@@ -1,6 +1,5 @@
 /** Builds the header of a run's history, which includes its fault schedule. */
 
-import { encodeLineage } from '../core/codec/header.ts';
 import { validateFaults } from '../core/faults/topology.ts';
 import { currentRelease } from '../core/model/release.ts';
 import type { Workload, WorkloadPlan } from '../core/model/target.ts';
@@ -36,27 +35,18 @@ export async function prepareHeader(config: RunConfig, workload: Workload, plan:
 const overtime: Nanos = 1_000_000_000;
 
 function headerOf(config: RunConfig, workload: Workload, plan: WorkloadPlan): HistoryHeader {
-  const { target, pattern, test, variant, scenario, settings, seed, world, script, stalls = true } = config;
+  const { target, pattern, test, scenario, settings, seed, world, sourceWorld, script, stalls = true } = config;
   const facts = target.facts?.(settings);
   // A script fixes the time and the node of each operation.
   const { recoverWithin = 0, failover = false } = script === undefined ? scenario : {};
   const changed = pattern?.isGenerated === true ? { ...config.changed, otherFaults: true } : config.changed;
   const checkers = target.system && checkersOf(config, workload, plan.options);
-  const { sourceWorld } = config;
-  const stored = encodeLineage({
-    target: target.name,
-    pattern: pattern?.id,
-    test: test?.name,
-    variant,
-    script,
-    sourceWorld,
-  });
   const draws = createRandom(seed).split('schedule');
   return {
-    pitchpole: 1,
+    pitchpole: 2,
     release: currentRelease,
     target: target.name,
-    ...defined(stored.names),
+    ...defined({ pattern: pattern?.id, test: test?.name, label: test?.label }),
     world,
     seed,
     variant: settings,
@@ -73,7 +63,7 @@ function headerOf(config: RunConfig, workload: Workload, plan: WorkloadPlan): Hi
       ...(recoverWithin > 0 ? { recoverWithin } : {}),
       ...(failover ? { failover } : {}),
     },
-    ...defined({ ...stored.script, changed, ...stored.sourceWorld, facts }),
+    ...defined({ script, changed, sourceWorld, facts }),
     ...(world !== 'sim' ? {} : isSystem(target) ? { programs: true } : stalls ? { stalls } : {}),
     ...(script === undefined && plan.needsUniqueValues === false ? { boundaries: true } : {}),
   };

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { nemeses, notebook, scenario, workloads } from '../../targets/catalogue/notebook.fixture.ts';
 import type { ActiveFault, Cluster, Nemesis } from '../core/faults/cluster.ts';
 import { limit, repeat } from '../core/generators/generators.ts';
 import { milliseconds, seconds } from '../core/model/define.ts';
@@ -7,7 +8,6 @@ import type { Connection, Scenario } from '../core/model/target.ts';
 import type { Completion, Json } from '../core/model/types.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import { createSimWorld } from '../worlds/sim/world.ts';
-import { nemeses, notebook, scenario, workloads } from './notebook.fixture.ts';
 import { injectInto, quiet, run, withFault } from './run.fixture.ts';
 import type { RunConfig, WorldFactory } from './run.ts';
 

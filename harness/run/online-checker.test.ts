@@ -6,7 +6,7 @@ import type { Checker } from '../core/model/verdict.ts';
 import { createOnlineChecker } from './online-checker.ts';
 
 const header: HistoryHeader = {
-  pitchpole: 1,
+  pitchpole: 2,
   target: 'none',
   world: 'sim',
   seed: 1,

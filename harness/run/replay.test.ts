@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
+import { originOf } from '../../targets/catalogue/find-test.ts';
+import { nemeses, notebook, patternOf } from '../../targets/catalogue/notebook.fixture.ts';
 import { register } from '../../workloads/register.ts';
 import type { HistoryHeader } from '../core/model/types.ts';
-import { nemeses, notebook, patternOf } from './notebook.fixture.ts';
-import { originOf, replay } from './replay.ts';
+import { replay } from './replay.ts';
 import { answering, quiet } from './run.fixture.ts';
 
 const scenario = { ...quiet, workload: 'register', rate: 200, checkers: [] };
@@ -17,11 +18,10 @@ const registry = {
 
 /** As release `e7ee2eb` wrote it, before workloads had repeated and boundary values. */
 const oldHeader: HistoryHeader = {
-  pitchpole: 1,
+  pitchpole: 2,
   target: 'notebook',
   pattern: pattern.id,
-  flaw: 'quiet',
-  twin: 'fixed',
+  test: 'quiet',
   world: 'sim',
   seed: 1,
   variant: {},

@@ -6,14 +6,11 @@
  */
 
 import { createHash } from 'node:crypto';
-import { lineageOf } from '../core/codec/header.ts';
 import type { Scenario } from '../core/model/target.ts';
 import type { HistoryHeader, VariantSettings } from '../core/model/types.ts';
 import type { TrialProbes } from '../core/model/world.ts';
-import { variantOf } from '../core/test/test.ts';
 import { defined } from '../core/util/defined.ts';
-import { HarnessError } from '../core/util/errors.ts';
-import { findTest, type NamedTest, type Registry } from './registry.ts';
+import type { NamedTest } from './registry.ts';
 import { type FullRunResult, type RunConfig, runOnce } from './run.ts';
 import { changesOf, crossWorldScenario, type Overrides, settingsOf, withSwarmDuration } from './run-config.ts';
 
@@ -69,7 +66,6 @@ export async function replay({
     ...config,
     scenario,
     settings: settings ?? settingsOf(target, test, scenario),
-    variant: variantOf(test),
     stopEarly: overrides.stopEarly ?? false,
     ...changesOf(overrides),
     ...(sourceWorld === world ? {} : { sourceWorld }),
@@ -85,44 +81,3 @@ export async function replay({
 /** Stored settings are not drawn again, because a later version might draw different ones. */
 const withoutVariedSettings = (scenario: Scenario): Scenario =>
   scenario.varied === undefined ? scenario : { ...scenario, varied: { ...scenario.varied, settings: {} } };
-
-/**
- * Reads a run's origin from the header of its history.
- *
- * @throws HarnessError if the registry does not have the target, pattern or test.
- */
-export function originOf(header: HistoryHeader, registry: Registry): Origin & { readonly settings: VariantSettings } {
-  if (header.world === 'process') {
-    throw new HarnessError({
-      code: 'bad-input',
-      message: 'This history comes from an external program, which cannot be replayed from a seed.',
-      hint: 'Run it again with the command in its report, or check the history with `pitchpole check`.',
-    });
-  }
-  const lineage = lineageOf(header);
-  const named = findTest(registry, lineage);
-  if (named === undefined) {
-    const name = [lineage.target, lineage.pattern, lineage.test].filter((part) => part !== undefined).join(', ');
-    throw new HarnessError({
-      code: 'bad-input',
-      message: `This history comes from a test that is not defined here: ${name}.`,
-      hint: 'Replay it with the pitchpole version and the config file that produced it.',
-    });
-  }
-  return {
-    ...named,
-    seed: header.seed,
-    world: header.world,
-    settings: header.variant,
-    schedule: header.schedule,
-    nodes: header.nodes.length,
-    stalls: header.stalls === true,
-    boundaries: header.boundaries === true,
-    ...defined({
-      overrides: header.changed,
-      script: lineage.script,
-      sourceWorld: lineage.sourceWorld,
-      load: header.load,
-    }),
-  };
-}

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
+import { named } from '../../controller/suite/suite.fixture.ts';
+import type { Flaw } from '../../targets/catalogue/flaws.ts';
+import * as notebooks from '../../targets/catalogue/notebook.fixture.ts';
+import { testOf } from '../../targets/catalogue/tests.ts';
 import { fault, swarm } from '../core/faults/fault-plan.ts';
 import { seconds } from '../core/model/define.ts';
-import type { Flaw } from '../core/model/target.ts';
-import { testOf } from '../core/test/test.ts';
-import { named } from '../suite/suite.fixture.ts';
-import * as notebooks from './notebook.fixture.ts';
 import { replay } from './replay.ts';
 import { runConfigOf, scenarioOf, seedOf, settingsOf } from './run-config.ts';
 
@@ -12,7 +12,7 @@ const { notebook } = notebooks;
 
 test('settings combine the reference, the scenario and, in the buggy variant, the switches', () => {
   const flaw: Flaw = {
-    ...(named('reproduced').flaws[0] as Flaw),
+    ...(named('reproduced').flaws?.[0] as Flaw),
     inDocker: { rate: 9 },
     switches: { a: 2 },
   };
@@ -25,7 +25,7 @@ test('settings combine the reference, the scenario and, in the buggy variant, th
   expect(scenarioOf(keyed, 'sim', { rate: 1 }).workloadOptions).toEqual({ keys: 1 });
   expect(scenarioOf(keyed, 'sim', { workload: 'idle' }).workloadOptions).toEqual({});
   expect(settingsOf(target, testOf(flaw, 'fixed'), scenario)).toEqual({ a: 0, b: 1 });
-  expect(settingsOf(target, testOf(flaw, 'flawed'), scenario)).toEqual({ a: 2, b: 1 });
+  expect(settingsOf(target, testOf(flaw, 'buggy'), scenario)).toEqual({ a: 2, b: 1 });
   expect(seedOf(0xffffffff, 2)).toBe(1);
 });
 
@@ -34,7 +34,7 @@ test('a swarm of faults extends the run, and the header records it', () => {
   const of = (world: 'sim' | 'docker', duration?: number) => {
     const plan = [swarm(fault('kill', seconds(1)))];
     const overrides = duration === undefined ? { faultPlan: plan } : { faultPlan: plan, duration };
-    const found = { target: notebook, pattern, test: testOf(pattern.flaws[0] as Flaw) };
+    const found = { target: notebook, pattern, test: testOf(pattern.flaws?.[0] as Flaw) };
     const { scenario, changed } = runConfigOf(found, world, overrides);
     return [scenario.duration, changed?.duration];
   };
@@ -48,7 +48,7 @@ test('a replay by seed extends the run in the same way', async () => {
   const { run } = await replay({
     target: notebook,
     pattern,
-    test: testOf(pattern.flaws[0] as Flaw),
+    test: testOf(pattern.flaws?.[0] as Flaw),
     seed: 1,
     world: 'sim',
     registries: notebooks,

@@ -9,9 +9,9 @@ import type { Overrides } from '../core/model/finding.ts';
 import type { Steps } from '../core/model/steps.ts';
 import type {
   Control,
-  FailurePattern,
   FaultPlan,
   FaultRule,
+  Pattern,
   Range,
   Scenario,
   Target,
@@ -32,12 +32,12 @@ import type {
 import type { Checker } from '../core/model/verdict.ts';
 import type { Fork, TrialProbes, World, WorldOptions } from '../core/model/world.ts';
 import type { Round } from '../core/search/round.ts';
-import { type Test, type VariantName, variantOf, withoutSignal } from '../core/test/test.ts';
+import type { Test } from '../core/test/test.ts';
 import { defined } from '../core/util/defined.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import type { NamedTest, Registries } from './registry.ts';
 
-export type { Overrides, VariantName };
+export type { Overrides };
 
 /** Creates the world of a run. */
 export interface WorldFactory {
@@ -53,11 +53,9 @@ export interface RunConfig extends TrialProbes {
   readonly followsVerdict?: boolean;
   readonly target: Target;
   /** Recorded in the header, so that the stored history can be checked and replayed. */
-  readonly pattern?: FailurePattern;
-  /** The test that the scenario belongs to. Its signal and its sabotage apply. */
+  readonly pattern?: Pattern;
+  /** The test that the scenario belongs to. Its sabotage applies. */
   readonly test?: Test;
-  /** Which variant `settings` describes. Recorded in the header. */
-  readonly variant?: VariantName;
   readonly scenario: Scenario;
   /** The settings that the target's nodes and clients receive. */
   readonly settings: VariantSettings;
@@ -104,7 +102,7 @@ export function runConfigOf({ target, pattern, test }: NamedTest, world: WorldKi
   const overrides = withSwarmDuration(test, world, given);
   const scenario = scenarioOf(test, world, overrides);
   const settings = settingsOf(target, test, scenario);
-  return { target, pattern, test, variant: variantOf(test), world, scenario, settings, ...changesOf(overrides) };
+  return { target, pattern, test, world, scenario, settings, ...changesOf(overrides) };
 }
 
 /**
@@ -186,10 +184,6 @@ export const isPlanned = (overrides: Overrides): boolean => isAsPlanned(changesO
 /** Whether the user's overrides caused the error. Every run would then throw it, so the whole suite is refused. */
 export const isUsageError = (error: unknown, overrides: Overrides): error is HarnessError =>
   error instanceof HarnessError && error.code === 'bad-usage' && !isPlanned(overrides);
-
-/** A signal is tuned to its test's own faults and load, so it is dropped under others. */
-export const testUnder = (overrides: Overrides, test: Test): Test =>
-  isPlanned(overrides) ? test : withoutSignal(test);
 
 /** Keeps the load of the source world, and observes and checks as is usual in the world that the run is replayed in. */
 export function crossWorldScenario(

@@ -1,9 +1,10 @@
 /** Runs the notebook target with a test's own client, fault or scenario. */
+
+import { nemeses, notebook, scenario, workloads } from '../../targets/catalogue/notebook.fixture.ts';
 import type { ActiveFault, FaultContext, Inject, Nemesis } from '../core/faults/cluster.ts';
 import { milliseconds, seconds } from '../core/model/define.ts';
 import type { Client, Connection, Scenario } from '../core/model/target.ts';
 import type { Completion, Invocation } from '../core/model/types.ts';
-import { nemeses, notebook, scenario, workloads } from './notebook.fixture.ts';
 import { type RunConfig, runOnce } from './run.ts';
 
 export const quiet: Scenario = { ...scenario, faults: [], duration: seconds(1) };

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { nemeses, notebook, scenario, workloads } from '../../targets/catalogue/notebook.fixture.ts';
+import { testOfControl } from '../core/test/test.ts';
 import { HarnessError } from '../core/util/errors.ts';
-import { nemeses, notebook, scenario, workloads } from './notebook.fixture.ts';
 import { quiet, run } from './run.fixture.ts';
 import { runOnce } from './run.ts';
 import { scriptOf } from './script.ts';
@@ -58,7 +59,7 @@ describe('the result of a run', () => {
   });
 });
 
-test('a header has the variant, the settings, the script and its world', async () => {
+test('a header has the label, the settings, the script and its world', async () => {
   const script = scriptOf((await run()).history, quiet.duration);
   const base = {
     target: notebook,
@@ -68,11 +69,17 @@ test('a header has the variant, the settings, the script and its world', async (
     registries: { workloads, nemeses },
   } as const;
   const settings = { sync: false };
-  const current = await runOnce({ ...base, variant: 'flawed', settings, script, sourceWorld: 'docker' });
+  const current = await runOnce({
+    ...base,
+    test: { ...testOfControl({ name: 'a', about: '', scenario: quiet }), label: 'buggy' },
+    settings,
+    script,
+    sourceWorld: 'docker',
+  });
   expect(current.history.header).toMatchObject({
-    twin: 'flawed',
+    label: 'buggy',
     variant: settings,
-    story: script,
-    cameFrom: 'docker',
+    script,
+    sourceWorld: 'docker',
   });
 });

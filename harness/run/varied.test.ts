@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { scenario } from '../../targets/catalogue/notebook.fixture.ts';
+import { testOf } from '../../targets/catalogue/tests.ts';
 import type { Scenario, Varied } from '../core/model/target.ts';
-import { testOf } from '../core/test/test.ts';
-import { scenario } from './notebook.fixture.ts';
 import { run } from './run.fixture.ts';
 import { scenarioOf } from './run-config.ts';
 import { drawVaried } from './varied.ts';

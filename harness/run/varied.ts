@@ -18,7 +18,7 @@ interface Config {
   readonly seed: number;
 }
 
-/** Returns the configuration with all varied values drawn. The flaw's switches are never overridden. */
+/** Returns the configuration with all varied values drawn. The test's pinned settings stay. */
 export function drawVaried<T extends Config>(config: T): T {
   const { scenario, settings, test, seed } = config;
   const { varied } = scenario;
@@ -31,7 +31,7 @@ export function drawVaried<T extends Config>(config: T): T {
   );
   return {
     ...config,
-    settings: { ...settings, ...drawn, ...pick(settings, Object.keys(test?.flaw?.switches ?? {})) },
+    settings: { ...settings, ...drawn, ...pick(settings, test?.pinned ?? []) },
     scenario: {
       ...scenario,
       rate,

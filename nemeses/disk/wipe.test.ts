@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { milliseconds } from '../../harness/core/model/define.ts';
-import { testsOf } from '../../harness/core/test/test.ts';
 import { runOnce } from '../../harness/run/run.ts';
 import { scenarioOf, settingsOf } from '../../harness/run/run-config.ts';
+import { testsOf } from '../../targets/catalogue/tests.ts';
 import { nemeses, workloads } from '../../targets/catalogue.ts';
 import { consensus } from '../../targets/mechanisms/consensus/patterns.ts';
 
@@ -19,7 +19,6 @@ test.each([1, 2, 3, 4, 5])('a correct cluster survives repeated wipes of a minor
     target: consensus,
     pattern,
     test: flaw,
-    variant: 'fixed',
     scenario,
     settings,
     seed,

@@ -7,9 +7,9 @@ import { countingTraffic } from '../../harness/core/faults/traffic.ts';
 import { milliseconds, seconds } from '../../harness/core/model/define.ts';
 import type { NodeFactory } from '../../harness/core/model/node.ts';
 import type { JsonObject } from '../../harness/core/model/types.ts';
-import { notebook, workloads } from '../../harness/run/notebook.fixture.ts';
 import { answering, quiet, run } from '../../harness/run/run.fixture.ts';
 import { createSimWorld } from '../../harness/worlds/sim/world.ts';
+import { notebook, workloads } from '../../targets/catalogue/notebook.fixture.ts';
 import { nemeses } from '../index.ts';
 
 const roles = { 'api-1': 'front', 'api-2': 'front', worker: 'back', db: 'back' };

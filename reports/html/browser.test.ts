@@ -16,7 +16,7 @@ import { writePages } from './write.ts';
 describe.skipIf(lacksChromium('the report'))('the report in a browser', () => {
   const folder = mkdtempSync(join(tmpdir(), 'pitchpole-report-'));
   const plain = fixtureFinding({ flaws: ['stale-read', 'vote-not-persisted'] });
-  const hostile = fixtureFinding({ hostile: true, status: 'regressed' });
+  const hostile = fixtureFinding({ hostile: true, ends: 'violation' });
   const small = fixtureFinding({ shrunk: true });
   const large = fixtureFinding({ operations: 5_001 });
   let browser: Browser;
@@ -81,7 +81,7 @@ describe.skipIf(lacksChromium('the report'))('the report in a browser', () => {
   it('handles keys and keeps the selection in the URL', async () => {
     const { page, complaints } = await open(report);
     await page.keyboard.press('e');
-    expect(await page.evaluate('location.hash')).toMatch(/^#stale-read\/flawed\/op\d+/);
+    expect(await page.evaluate('location.hash')).toMatch(/^#stale-read\/buggy\/op\d+/);
     await page.keyboard.press('f');
     expect(await page.evaluate('location.hash')).toContain('/fixed');
     await page.keyboard.press('?');
@@ -140,7 +140,7 @@ describe.skipIf(lacksChromium('the report'))('the report in a browser', () => {
     expect(text).toContain('The smallest run that still fails: ');
     expect(text).toMatch(/Inevitable from .* on/);
     await page.keyboard.press('f');
-    expect(await page.evaluate('location.hash')).toContain('/flawed');
+    expect(await page.evaluate('location.hash')).toContain('/buggy');
     expect(await page.innerText('.what-happened')).toContain('Excerpt of the buggy run');
     expect(await page.innerText('.what-happened')).not.toContain('Inevitable');
     expect(complaints).toEqual([]);

@@ -39,8 +39,8 @@ type Packed<T> = Omit<T, 'history' | 'outcomes'> & {
   readonly history?: Omit<History, 'operations'> & { readonly columns: Columns };
   readonly times?: Times;
 };
-type PackedFlaw = Omit<FlawPage, 'flawed' | 'fixed' | 'shrunk'> & {
-  readonly flawed?: Packed<RunPage>;
+type PackedFlaw = Omit<FlawPage, 'buggy' | 'fixed' | 'shrunk'> & {
+  readonly buggy?: Packed<RunPage>;
   readonly fixed?: Packed<RunPage>;
   readonly shrunk?: Packed<RunPage>;
 };
@@ -51,7 +51,7 @@ export const pack = (page: FindingPage): string =>
     ...page,
     flaws: page.flaws.map((flaw) => ({
       ...flaw,
-      flawed: packRun(flaw.flawed),
+      buggy: packRun(flaw.buggy),
       fixed: packRun(flaw.fixed),
       shrunk: packRun(flaw.shrunk),
     })),
@@ -61,9 +61,9 @@ export function unpack(text: string): FindingPage {
   const page = JSON.parse(text) as PackedPage;
   return {
     ...page,
-    flaws: page.flaws.map(({ flawed, fixed, shrunk, ...flaw }) => ({
+    flaws: page.flaws.map(({ buggy, fixed, shrunk, ...flaw }) => ({
       ...flaw,
-      ...(flawed === undefined ? {} : { flawed: unpackRun(flawed) }),
+      ...(buggy === undefined ? {} : { buggy: unpackRun(buggy) }),
       ...(fixed === undefined ? {} : { fixed: unpackRun(fixed) }),
       ...(shrunk === undefined ? {} : { shrunk: unpackRun(shrunk) }),
     })),

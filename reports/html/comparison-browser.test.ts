@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
-import type { RunResult } from '../../harness/core/model/finding.ts';
 import { type Anomaly, invalid } from '../../harness/core/model/verdict.ts';
+import type { RunResult } from '../../targets/catalogue/results.ts';
 import { lacksChromium, launchChromium, openPage, violationsIn } from '../../test/testing/chromium.ts';
 import { asOwnTest, fixtureFinding, fixtureSuite, hostileStrings } from '../fixtures.ts';
 import { writePages } from './write.ts';
@@ -36,7 +36,7 @@ test.skipIf(lacksChromium('a finding'))(
     const folder = mkdtempSync(join(tmpdir(), 'pitchpole-comparison-'));
     const browser = await launchChromium();
     onTestFinished(() => browser.close().finally(() => rmSync(folder, { recursive: true })));
-    const base = fixtureFinding({ status: 'regressed', operations: 20 });
+    const base = fixtureFinding({ ends: 'violation', operations: 20 });
     const shown = { ...(base.tests[0]?.shown as RunResult), verdicts: [invalid('races', [anomaly], anomaly.because)] };
     const [path = ''] = writePages(fixtureSuite([asOwnTest(base, { shown })]), folder);
     const { page, complaints } = await openPage(browser, pathToFileURL(path).href, { bypassCSP: true });

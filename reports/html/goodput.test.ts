@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { fault, historyOf, info, ok } from '../../checkers/lib/history.fixture.ts';
 import { milliseconds, seconds } from '../../harness/core/model/define.ts';
-import type { StabilityMap } from '../../harness/core/model/experiments/stability.ts';
-import type { Finding, RunResult } from '../../harness/core/model/finding.ts';
 import { valid } from '../../harness/core/model/verdict.ts';
+import type { Finding, RunResult } from '../../targets/catalogue/results.ts';
+import type { StabilityMap } from '../../targets/catalogue/stability/model.ts';
 import { fixtureFinding, fixtureSuite, withTests } from '../fixtures.ts';
 import { renderFinding } from './render.ts';
 
@@ -23,7 +23,7 @@ const stability: StabilityMap = {
   rates: [50, 100],
   lengths: [seconds(1), seconds(2)],
   fields: {
-    flawed: [
+    buggy: [
       [{ outcome: 'back', after: milliseconds(400) }, { outcome: 'overloaded' }],
       [{ outcome: 'away' }, { outcome: 'overloaded' }],
     ],

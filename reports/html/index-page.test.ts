@@ -26,7 +26,7 @@ it('omits coverage if there are no marks', () => {
 });
 
 it("omits variants that were not run, and names none for a user's program", () => {
-  const finding = fixtureFinding({ status: 'regressed' });
+  const finding = fixtureFinding({ ends: 'violation' });
   const { tests } = withTests(finding, () => ({ buggy: { tried: 0 } }));
   expect(renderIndex(fixtureSuite([finding]))).toContain(
     'stale-read: buggy variant failed in run 3; fixed variant failed on 1 seed',

@@ -10,10 +10,10 @@ import { gzipSync } from 'node:zlib';
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { render } from 'preact-render-to-string';
-import type { EvaluatedClaim } from '../../harness/core/model/experiments/claims.ts';
-import type { MutationResult } from '../../harness/core/model/experiments/mutants.ts';
-import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
 import { defined } from '../../harness/core/util/defined.ts';
+import type { Finding, SuiteResult } from '../../targets/catalogue/results.ts';
+import type { EvaluatedClaim } from '../../targets/claims/model.ts';
+import type { MutationResult } from '../../targets/mutate/results.ts';
 import { type FlawPage, findingPage } from '../finding-page.ts';
 import { codeOf } from '../reached-code.ts';
 import { abridged } from '../run-page.ts';
@@ -55,7 +55,7 @@ export function renderFinding(finding: Finding, suite: SuiteResult, isAbridged =
     body: render(body),
     data: gzipSync(pack(page), isAbridged ? { level: 3 } : {}).toString('base64'),
     sharesScript: isAbridged,
-    hasTrace: page.flaws.some(({ flawed, fixed }) => (flawed?.trace ?? fixed?.trace) !== undefined),
+    hasTrace: page.flaws.some(({ buggy, fixed }) => (buggy?.trace ?? fixed?.trace) !== undefined),
   });
 }
 
@@ -67,10 +67,10 @@ const renderSearch = (page: SearchPage): string =>
     data: gzipSync(JSON.stringify(page.cases.map(({ trace }) => trace ?? null))).toString('base64'),
   });
 
-const abridgedFlaw = ({ flawed, fixed, shrunk, ...flaw }: FlawPage): FlawPage => ({
+const abridgedFlaw = ({ buggy, fixed, shrunk, ...flaw }: FlawPage): FlawPage => ({
   ...flaw,
   ...defined({
-    flawed: flawed && abridged(flawed),
+    buggy: buggy && abridged(buggy),
     fixed: fixed && abridged(fixed),
     shrunk: shrunk && abridged(shrunk),
   }),

@@ -1,8 +1,8 @@
 /** Writes a suite's pages next to its histories, so that relative links work. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { MutationResult } from '../../harness/core/model/experiments/mutants.ts';
-import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
+import type { Finding, SuiteResult } from '../../targets/catalogue/results.ts';
+import type { MutationResult } from '../../targets/mutate/results.ts';
 import { pageName } from '../model.ts';
 import { mutantsPageName } from '../terminal/mutants.ts';
 import { appName, assets } from './assets.ts';

@@ -1,12 +1,12 @@
 /** Puts the comparison with earlier nights into the words that all reporters use. */
 
 import { counted, formatCount, formatDuration } from '../../harness/core/measure/format.ts';
-import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
 import { worstValues } from '../../harness/core/nights/measurements.ts';
 import type { FailureChange, MeasurementTrend, NightlyChanges } from '../../harness/core/nights/model.ts';
 import { hasUnacceptedDoubt } from '../../harness/core/test/concerns.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
 import { seedText } from '../../harness/core/util/random.ts';
+import type { Finding, SuiteResult } from '../../targets/catalogue/results.ts';
 import { type Entry, entryName } from '../entries.ts';
 import { displayStatus, unrelatedAnomaliesOf } from '../model.ts';
 import { needsAttention, outcomeGlyphs, outcomes } from '../status.ts';

@@ -1,8 +1,8 @@
 /** The sections of the index that compare a suite with earlier nights. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import type { SuiteResult } from '../../harness/core/model/finding.ts';
 import type { MeasurementTrend } from '../../harness/core/nights/model.ts';
+import type { SuiteResult } from '../../targets/catalogue/results.ts';
 import { Table } from '../html/view/table.ts';
 import { pageName } from '../model.ts';
 import { dateOf } from '../server/overview.ts';

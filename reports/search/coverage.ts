@@ -5,7 +5,6 @@ import { episodesOf } from '../../harness/core/measure/episodes.ts';
 import { counted, formatCount, formatLongDuration } from '../../harness/core/measure/format.ts';
 import { isOk } from '../../harness/core/measure/outcomes.ts';
 import { injectedFaults } from '../../harness/core/measure/phases.ts';
-import type { Finding, TestResult } from '../../harness/core/model/finding.ts';
 import { hookFault } from '../../harness/core/model/steps.ts';
 import type { History, Nanos } from '../../harness/core/model/types.ts';
 import { labelledCounts } from '../../harness/core/search/count-labels.ts';
@@ -21,6 +20,7 @@ import { type GrowthSample, noTrials } from '../../harness/core/search/trials.ts
 import { coverageOfAssertions } from '../../harness/core/self-checks/verdicts.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
 import { seedText } from '../../harness/core/util/random.ts';
+import type { Finding, TestResult } from '../../targets/catalogue/results.ts';
 import { codeOf } from '../reached-code.ts';
 import { durationText, sentence } from '../text.ts';
 

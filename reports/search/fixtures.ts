@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { episodeNote } from '../../harness/core/measure/episodes.ts';
-import type { Finding, RunResult, SearchedTrials } from '../../harness/core/model/finding.ts';
+import type { SearchedTrials } from '../../harness/core/model/finding.ts';
 import { type NodeEvent, unknownNode } from '../../harness/core/model/types.ts';
 import { type Anomaly, invalid } from '../../harness/core/model/verdict.ts';
 import { withSample } from '../../harness/core/search/growth.ts';
@@ -13,6 +13,7 @@ import { type GrowthSample, noTrials } from '../../harness/core/search/trials.ts
 import type { NodeStacks } from '../../harness/core/trace/stacks.ts';
 import type { Trace } from '../../harness/core/trace/trace.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
+import type { Finding, RunResult } from '../../targets/catalogue/results.ts';
 import { asOwnTest, fixtureFinding, fixtureHistory, hostileControls, hostileStrings } from '../fixtures.ts';
 
 const [markup, script, template, attribute] = hostileStrings;

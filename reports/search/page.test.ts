@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import type { Finding, RunResult } from '../../harness/core/model/finding.ts';
+import type { Finding, RunResult } from '../../targets/catalogue/results.ts';
 import { fixtureSuite } from '../fixtures.ts';
 import { renderFinding } from '../html/render.ts';
 import { failedRun, searchFinding, secret } from './fixtures.ts';

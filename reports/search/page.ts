@@ -3,18 +3,13 @@
 import { join } from 'node:path';
 import { episodesOf } from '../../harness/core/measure/episodes.ts';
 import { counted, formatCount } from '../../harness/core/measure/format.ts';
-import {
-  type Finding,
-  type RunResult,
-  type SuiteResult,
-  type TestResult,
-  whyInconclusive,
-} from '../../harness/core/model/finding.ts';
+import { whyInconclusive } from '../../harness/core/model/finding.ts';
 import type { History } from '../../harness/core/model/types.ts';
 import type { Anomaly } from '../../harness/core/model/verdict.ts';
 import { leftOutBy } from '../../harness/core/test/concerns.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
 import { seedText } from '../../harness/core/util/random.ts';
+import type { Finding, RunResult, SuiteResult, TestResult } from '../../targets/catalogue/results.ts';
 import { shrinkageOf, type ViolationEntry, violationsOf } from '../entries.ts';
 import { displayStatus, findingReplay, shrunkBySteps, shrunkSize, violationOf } from '../model.ts';
 import { storedReplay } from '../replay-command.ts';

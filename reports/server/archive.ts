@@ -2,12 +2,12 @@
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { SuiteResult } from '../../harness/core/model/finding.ts';
 import { worstValues } from '../../harness/core/nights/measurements.ts';
 import type { WorstValue } from '../../harness/core/nights/model.ts';
 import { worstValuesOf } from '../../harness/core/nights/night.ts';
 import { errorMessage } from '../../harness/core/util/errors.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
+import type { SuiteResult } from '../../targets/catalogue/results.ts';
 import { displayStatus, findingSentence, pageName, resultKey, totalsOf } from '../model.ts';
 import { amountText, sparkline } from '../nights/changes.ts';
 import { readLive } from './live.ts';

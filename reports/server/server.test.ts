@@ -7,8 +7,9 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Finding } from '../../harness/core/model/finding.ts';
-import { createStore, readSuite } from '../../harness/histories/store.ts';
+import { createStore } from '../../harness/histories/store.ts';
+import { readSuite } from '../../targets/catalogue/read-suite.ts';
+import type { Finding } from '../../targets/catalogue/results.ts';
 import { lacksChromium, launchChromium, openPage, violationsIn } from '../../test/testing/chromium.ts';
 import { fixtureFinding, fixtureSuite, hostileStrings } from '../fixtures.ts';
 import { writePages } from '../html/write.ts';
@@ -24,7 +25,7 @@ let address = '';
 
 beforeAll(async () => {
   const good = fixtureFinding({ operations: 40 });
-  const bad = fixtureFinding({ operations: 40, status: 'regressed', hostile: true });
+  const bad = fixtureFinding({ operations: 40, ends: 'violation', hostile: true });
   for (const [place, id] of ids.entries()) save(id, place === 0 ? good : bad);
   writeFileSync(join(folder, 'secret.txt'), 'private content');
   symlinkSync(join(folder, 'secret.txt'), join(root, ids[0], 'way-out.txt'));
@@ -113,7 +114,7 @@ it('shows a run in progress only while its process is alive', async () => {
   const { reporter, remove } = createLiveFile(join(root, id), (action) => action());
   const patterns = ['consensus/split-brain', 'lock/starvation'];
   reporter.start({ version: '0.1.0', world: 'sim', baseSeed: 1, seeds: 8, patterns });
-  reporter.finding(fixtureFinding({ operations: 40, status: 'regressed' }));
+  reporter.finding(fixtureFinding({ operations: 40, ends: 'violation' }));
   expect((await ask('/')).text).toMatch(/Running now: 2026-12-22 02:00.* 1 of 2 patterns in the simulator/s);
   // No process has this id.
   writeFileSync(join(root, id, 'live.json'), JSON.stringify({ process: 2 ** 30, patterns, done: [], running: [] }));

@@ -2,7 +2,7 @@
 
 import type { ChalkInstance } from 'chalk';
 import { isCrash } from '../../harness/core/exemptions/fatal-exits.ts';
-import type { Finding, SuiteResult } from '../../harness/core/model/finding.ts';
+import type { Finding, SuiteResult } from '../../targets/catalogue/results.ts';
 import { proofLines } from '../contract.ts';
 import { openPointsOf, repeatLines, shrinkageOf, type ViolationEntry, violationsOf } from '../entries.ts';
 import { diskLines } from '../kept-disk.ts';

@@ -7,7 +7,7 @@ import {
   type MutantResult,
   type MutationResult,
   scoreOf,
-} from '../../harness/core/model/experiments/mutants.ts';
+} from '../../targets/mutate/results.ts';
 import type { Screen } from '../reporter.ts';
 import { durationText, replayCommand } from '../text.ts';
 

@@ -2,10 +2,10 @@
 
 import type { ChalkInstance } from 'chalk';
 import { callFaults } from '../../harness/core/faults/cluster.ts';
-import type { Finding, RunResult, TestResult } from '../../harness/core/model/finding.ts';
 import { isRecordedStep } from '../../harness/core/model/flow-step.ts';
 import { type PointResult, pointTotals, type Sweep } from '../../harness/core/test/points.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
+import type { Finding, RunResult, TestResult } from '../../targets/catalogue/results.ts';
 import { coverageText } from '../partial.ts';
 import { outcomeColors, outcomeGlyphs, outcomes } from '../status.ts';
 import { visible } from '../text.ts';

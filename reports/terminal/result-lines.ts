@@ -3,12 +3,12 @@
 import type { ChalkInstance } from 'chalk';
 import { sumBy } from 'es-toolkit';
 import { anomaliesTitle, counted, formatCount } from '../../harness/core/measure/format.ts';
-import type { TestResult } from '../../harness/core/model/finding.ts';
-import { type Finding, runName } from '../../harness/core/model/finding.ts';
+import { runName } from '../../harness/core/model/finding.ts';
 import { describeSearch } from '../../harness/core/search/trials.ts';
 import { pointTotals } from '../../harness/core/test/points.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
 import { seedText } from '../../harness/core/util/random.ts';
+import type { Finding, TestResult } from '../../targets/catalogue/results.ts';
 import {
   decisiveTest,
   displayStatus,

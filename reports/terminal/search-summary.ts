@@ -2,12 +2,12 @@
 
 import { sum } from 'es-toolkit';
 import { counted, formatCount } from '../../harness/core/measure/format.ts';
-import type { TestResult } from '../../harness/core/model/finding.ts';
 import { describeCounts } from '../../harness/core/search/count-labels.ts';
 import { type Heading, itemsUnder, type SearchCoverage, searchCoverageOf } from '../../harness/core/search/coverage.ts';
 import { describeStepCounts } from '../../harness/core/search/step-counts.ts';
 import { describeTrials, inconclusiveText } from '../../harness/core/search/trials.ts';
 import { leftOutBy } from '../../harness/core/test/concerns.ts';
+import type { TestResult } from '../../targets/catalogue/results.ts';
 import { sentence } from '../text.ts';
 
 const maxAssertions = 3;

@@ -1,11 +1,11 @@
 /** Stacks as text: a few lines below a failure, a screen for `inspect`, and all of them for its files. */
 import { dirname, join } from 'node:path';
 import { counted, truncate } from '../../harness/core/measure/format.ts';
-import type { Finding } from '../../harness/core/model/finding.ts';
 import { showsFailure } from '../../harness/core/search/failures.ts';
 import { isProgramFrame, waitsForLock } from '../../harness/core/trace/fold-stacks.ts';
 import type { NodeStacks, StackFrame, StackGroup } from '../../harness/core/trace/stacks.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
+import type { Finding } from '../../targets/catalogue/results.ts';
 import { type ViolationEntry, violationsOf } from '../entries.ts';
 import { storedReplay } from '../replay-command.ts';
 import { timestampText, visible } from '../text.ts';

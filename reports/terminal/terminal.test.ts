@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { RunResult } from '../../harness/core/model/finding.ts';
 import { abstained, invalid } from '../../harness/core/model/verdict.ts';
+import type { RunResult } from '../../targets/catalogue/results.ts';
 import { fixtureFinding, fixtureSuite, withTests } from '../fixtures.ts';
 import type { Screen } from '../reporter.ts';
 import { createTerminalReporter, paceText } from './terminal.ts';
@@ -61,7 +61,7 @@ describe('the terminal', () => {
 
   it('escapes control characters from the system under test', () => {
     const { written, options } = screens();
-    const finding = fixtureFinding({ status: 'regressed', hostile: true });
+    const finding = fixtureFinding({ ends: 'violation', hostile: true });
     const reporter = createTerminalReporter(options);
     reporter.start(suiteStart);
     reporter.finding(finding);
@@ -84,7 +84,7 @@ describe('the terminal', () => {
 
   it('does not count inconclusive runs as passed', () => {
     const { written, options } = screens();
-    const finding = fixtureFinding({ status: 'unknown' });
+    const finding = fixtureFinding({ ends: 'inconclusive' });
     const reporter = createTerminalReporter(options);
     reporter.start(suiteStart);
     reporter.finding(withTests(finding, () => ({ inconclusive: 3 })));
@@ -94,7 +94,7 @@ describe('the terminal', () => {
   it('prints a failure briefly at once, and in full with a replay command at the end', () => {
     const { written, options } = screens();
     const reporter = createTerminalReporter(options);
-    const finding = fixtureFinding({ status: 'regressed' });
+    const finding = fixtureFinding({ ends: 'violation' });
     reporter.start(suiteStart);
     reporter.finding(finding);
     expect(written.results).toMatch(/✕ \S+ +FAIL \(regressed\)/);
@@ -117,7 +117,7 @@ describe('the terminal', () => {
       verdictOf('stock', 'invariant-violated', 'Stock is -1'),
       verdictOf('money', 'invariant-violated', 'Money is 99'),
     ];
-    const finding = withTests(fixtureFinding({ status: 'regressed' }), ({ shown }) => ({
+    const finding = withTests(fixtureFinding({ ends: 'violation' }), ({ shown }) => ({
       shown: { ...(shown as RunResult), verdicts },
     }));
     createTerminalReporter(options).end(fixtureSuite([finding]), []);

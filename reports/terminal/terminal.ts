@@ -8,10 +8,11 @@
 
 import { Chalk, type ChalkInstance } from 'chalk';
 import { counted, formatCount } from '../../harness/core/measure/format.ts';
-import { type Coverage, type Finding, type SuiteResult, shardText } from '../../harness/core/model/finding.ts';
+import { shardText } from '../../harness/core/model/finding.ts';
 import { isKnown } from '../../harness/core/test/known.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
 import { seedText } from '../../harness/core/util/random.ts';
+import type { Coverage, Finding, SuiteResult } from '../../targets/catalogue/results.ts';
 import { configurationLines } from '../configuration.ts';
 import { exemptionLines } from '../exemptions.ts';
 import { untestedLine } from '../fault-coverage.ts';

@@ -7,11 +7,11 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { createRecorder } from '../../harness/core/history/history.ts';
-import type { Finding, RunResult } from '../../harness/core/model/finding.ts';
 import type { Call, Completion, History } from '../../harness/core/model/types.ts';
 import { invalid } from '../../harness/core/model/verdict.ts';
-import { testOf } from '../../harness/core/test/test.ts';
 import type { LogLine, Trace, TracedRequest } from '../../harness/core/trace/trace.ts';
+import type { Finding, RunResult } from '../../targets/catalogue/results.ts';
+import { testOf } from '../../targets/catalogue/tests.ts';
 import { asOwnTest, fixtureFinding } from '../fixtures.ts';
 
 const ms = 1_000_000;
@@ -20,7 +20,7 @@ const [lostKey, killedAt] = ['order-3', 116.5 * ms];
 
 /** @param extra text that the system adds to its responses, replies and log lines */
 export function lostJob(extra = ''): { history: History; trace: Trace } {
-  const header = { pitchpole: 1, target: 'shop', world: 'docker', seed: 1, variant: {}, schedule: [] } as const;
+  const header = { pitchpole: 2, target: 'shop', world: 'docker', seed: 1, variant: {}, schedule: [] } as const;
   const recorder = createRecorder({ ...header, nodes: Object.keys(services), concurrency: 8, workload: 'actions' });
   const requests: TracedRequest[] = [];
   const logs: LogLine[] = [{ at: -900 * ms, node: 'db', text: 'database system is ready to accept connections' }];
@@ -91,7 +91,7 @@ export function lostJobFinding(folder: string, { history, trace } = lostJob()): 
   writeFileSync(join(folder, traceFile), gzipSync(JSON.stringify(trace)));
   const because = `Lost effect: ${lostKey} was accepted at 224 ms and was still not in \`shipped\``;
   const verdicts = [invalid('shipped', [{ name: 'lost-effect', because, operations: [3, 6, 7] }], '1 violation')];
-  const base = fixtureFinding({ status: 'regressed' });
+  const base = fixtureFinding({ ends: 'violation' });
   const { test, shown } = base.tests[0] as Finding['tests'][number];
   const control = { name: 'actions-kill', about: test.about, scenario: test.scenario };
   const pattern = {

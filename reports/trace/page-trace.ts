@@ -1,9 +1,7 @@
 /** Builds the trace of a page from a run's trace file and the calls in its history, within the page's size limits. */
 
 import { type Interval, injectedFaults } from '../../harness/core/measure/phases.ts';
-import type { Finding, RunResult, SuiteResult, TestResult } from '../../harness/core/model/finding.ts';
 import { type Call, type History, missingCallsNote, type Operation } from '../../harness/core/model/types.ts';
-import { mapRuns } from '../../harness/core/test/map-runs.ts';
 import {
   distanceTo,
   recordOverhead,
@@ -14,6 +12,8 @@ import {
 } from '../../harness/core/trace/budget.ts';
 import type { LogLine, Trace } from '../../harness/core/trace/trace.ts';
 import { defined } from '../../harness/core/util/defined.ts';
+import { mapRuns } from '../../targets/catalogue/map-runs.ts';
+import type { Finding, RunResult, SuiteResult, TestResult } from '../../targets/catalogue/results.ts';
 import { type FindingPage, findingPage, sectionsOf } from '../finding-page.ts';
 import { runOf } from '../model.ts';
 import { type MissingCalls, operationsByIndex, type PageTrace, type RunPage } from '../run-page.ts';
@@ -47,12 +47,12 @@ export function tracedPage(finding: Finding, suite: SuiteResult, folder?: string
   const sections = sectionsOf(loaded);
   const page = findingPage(loaded, suite);
   const flaws = page.flaws.map((flaw, position) => {
-    const traced = (variant: 'flawed' | 'fixed'): RunPage | undefined => {
+    const traced = (variant: 'buggy' | 'fixed'): RunPage | undefined => {
       const [run, result] = [flaw[variant], runOf(sections[position] as TestResult, variant)];
       const stored = traces.get(result);
       return run && stored && result?.history && withTrace(run, pageTrace(result.history, stored, run, limits));
     };
-    return { ...flaw, ...defined({ flawed: traced('flawed'), fixed: traced('fixed') }) };
+    return { ...flaw, ...defined({ buggy: traced('buggy'), fixed: traced('fixed') }) };
   });
   return { ...page, flaws };
 }

@@ -3,10 +3,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import type { RunResult } from '../../harness/core/model/finding.ts';
 import type { History } from '../../harness/core/model/types.ts';
 import type { Trace } from '../../harness/core/trace/trace.ts';
 import { errorMessage } from '../../harness/core/util/errors.ts';
+import type { RunResult } from '../../targets/catalogue/results.ts';
 
 export const noTrace: Trace = { version: 1, services: {}, requests: [], logs: [], omissions: [] };
 

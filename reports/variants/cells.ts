@@ -1,6 +1,7 @@
 import { counted } from '../../harness/core/measure/format.ts';
-import { type Finding, runName, type SuiteResult, type TestResult } from '../../harness/core/model/finding.ts';
+import { runName } from '../../harness/core/model/finding.ts';
 import type { WorldKind } from '../../harness/core/model/types.ts';
+import type { Finding, SuiteResult, TestResult } from '../../targets/catalogue/results.ts';
 import type { VariantName } from '../text.ts';
 
 export interface Cell {
@@ -18,7 +19,7 @@ export function cellsOf(result: TestResult, finding: Finding, suite: SuiteResult
   return (['sim', 'docker'] as const).flatMap((world) => {
     const here = world === finding.world ? result : elsewhere(world);
     return [
-      { variant: 'flawed', world, ...buggyCell(here?.buggy) },
+      { variant: 'buggy', world, ...buggyCell(here?.buggy) },
       { variant: 'fixed', world, ...fixedCell(here) },
     ] as const;
   });

@@ -8,27 +8,27 @@ export interface Divergence {
 }
 
 /** Only works in the simulator. Container runs always differ in their timing. */
-export function divergenceOf(flawed: History | undefined, fixed: History | undefined): Divergence | undefined {
-  if (flawed === undefined || fixed === undefined || flawed.header.world !== 'sim') return undefined;
-  if (flawed.header.seed !== fixed.header.seed) return undefined;
+export function divergenceOf(buggy: History | undefined, fixed: History | undefined): Divergence | undefined {
+  if (buggy === undefined || fixed === undefined || buggy.header.world !== 'sim') return undefined;
+  if (buggy.header.seed !== fixed.header.seed) return undefined;
   let first: { at: Nanos; what: string } | undefined;
   const note = (at: Nanos, what: string): void => {
     if (first === undefined || at < first.at) first = { at, what };
   };
   const describe = (operation: Operation | undefined): string =>
     operation === undefined ? 'nothing' : `${requestText(operation)} ${resultText(operation)}`;
-  for (let index = 0; index < Math.max(flawed.operations.length, fixed.operations.length); index++) {
-    const [a, b] = [flawed.operations[index], fixed.operations[index]];
+  for (let index = 0; index < Math.max(buggy.operations.length, fixed.operations.length); index++) {
+    const [a, b] = [buggy.operations[index], fixed.operations[index]];
     if (JSON.stringify(a) === JSON.stringify(b)) continue;
     const moments = a?.calledAt === b?.calledAt ? [a?.returnedAt, b?.returnedAt] : [a?.calledAt, b?.calledAt];
     note(
-      Math.min(...moments.map((at) => at ?? Number.POSITIVE_INFINITY), flawed.endedAt),
+      Math.min(...moments.map((at) => at ?? Number.POSITIVE_INFINITY), buggy.endedAt),
       `operation ${index}: ${describe(a)} in the buggy run, ${describe(b)} in the fixed run`,
     );
     break;
   }
-  for (let index = 0; index < Math.max(flawed.events.length, fixed.events.length); index++) {
-    const [a, b] = [flawed.events[index], fixed.events[index]];
+  for (let index = 0; index < Math.max(buggy.events.length, fixed.events.length); index++) {
+    const [a, b] = [buggy.events[index], fixed.events[index]];
     if (JSON.stringify(a) === JSON.stringify(b)) continue;
     if (
       a !== undefined &&

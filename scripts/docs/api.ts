@@ -32,8 +32,8 @@ interface Naming {
 /** Types that another page describes better, and parts of the engine that no user writes. They get a link to that page. */
 const linkedTypes: readonly (readonly [name: string, path: string, page: string])[] = [
   ['SettingDefaults', 'controller/options/define-config.ts', 'config.md#settings'],
-  ['FlawFinding', 'harness/core/codec/stored.ts', 'results.md#test'],
   ['ExemptionCounts', 'harness/core/exemptions/exemptions.ts', 'exemptions.md'],
+  ['TestResult', 'targets/catalogue/results.ts', 'results.md#test'],
   ['TestResult', 'harness/core/model/finding.ts', 'results.md#test'],
   ['Configuration', 'harness/core/model/configuration.ts', '../contributing/add-a-system.md#a-users-configuration'],
   ['ConfigurationReport', 'harness/core/model/configuration-report.ts', 'system-configurations.md#the-three-answers'],

@@ -1,12 +1,12 @@
 import { describe, expect, test, vi } from 'vitest';
-import type { ClaimVerdict, EvaluatedClaim } from '../../harness/core/model/experiments/claims.ts';
-import type { Finding } from '../../harness/core/model/finding.ts';
 import { errorsOf, tallyText } from '../../reports/claims.ts';
 import { renderClaims } from '../../reports/html/render.ts';
+import type { Finding } from '../catalogue/results.ts';
 import { atMost, compared, grows, shrinks, swept } from './comparisons.ts';
 import { chapterRows, evaluate, evidenceOf, limitToBasis } from './evaluate.ts';
 import { both, counterexample, type Evidence, illustrated, inconclusive, type Session } from './evidence.ts';
 import type { Gauge } from './gauges.ts';
+import type { ClaimVerdict, EvaluatedClaim } from './model.ts';
 import { checked, cures, keeps, onContainers, shows } from './patterns.ts';
 import { type Row, readRows } from './rows.ts';
 import { changed, flawed, loaded } from './setups.ts';

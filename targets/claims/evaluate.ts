@@ -1,9 +1,8 @@
 /** Finds the evidence for each claim and turns it into a verdict. */
 
 import type { ConfigurationReport } from '../../harness/core/model/configuration-report.ts';
-import type { ClaimVerdict, EvaluatedClaim } from '../../harness/core/model/experiments/claims.ts';
-import type { Finding } from '../../harness/core/model/finding.ts';
 import { assert } from '../../harness/core/util/errors.ts';
+import type { Finding } from '../catalogue/results.ts';
 import { cacheRows } from './chapters/cache.ts';
 import { compositionRows } from './chapters/compositions.ts';
 import { consensusRows } from './chapters/consensus.ts';
@@ -15,6 +14,7 @@ import { tableRows } from './chapters/tables.ts';
 import { trafficRows } from './chapters/traffic.ts';
 import { configurationRows } from './configurations.ts';
 import { advice, type Evidence, notTried, outOfReach, ranking, rating, type Session } from './evidence.ts';
+import type { ClaimVerdict, EvaluatedClaim } from './model.ts';
 import type { Row } from './rows.ts';
 
 export const chapterRows = [

@@ -1,8 +1,8 @@
 /** The evidence for a claim: an experiment, or the reason why there is none. */
 
 import type { ConfigurationReport } from '../../harness/core/model/configuration-report.ts';
-import type { ClaimVerdict } from '../../harness/core/model/experiments/claims.ts';
-import type { Finding } from '../../harness/core/model/finding.ts';
+import type { Finding } from '../catalogue/results.ts';
+import type { ClaimVerdict } from './model.ts';
 
 /** State shared by all claims of one evaluation. */
 export interface Session {

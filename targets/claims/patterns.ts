@@ -1,14 +1,15 @@
 /** Experiments built on failure patterns: their flaws, controls, signals, resolutions and claims. */
 
 import { formatDuration } from '../../harness/core/measure/format.ts';
-import type { ClaimVerdict } from '../../harness/core/model/experiments/claims.ts';
-import type { ShownRuns } from '../../harness/core/model/pattern.ts';
 import type { Nanos, VariantSettings } from '../../harness/core/model/types.ts';
 import type { Anomaly, Validity } from '../../harness/core/model/verdict.ts';
-import { expects, isPaired, type Test } from '../../harness/core/test/test.ts';
+import { expects } from '../../harness/core/test/test.ts';
 import { assert } from '../../harness/core/util/errors.ts';
-import { planResolution, resolvedBy } from '../../harness/suite/pairs/resolutions.ts';
+import type { ShownRuns } from '../catalogue/flaws.ts';
+import { planResolution, resolvedBy } from '../catalogue/pairs/resolutions.ts';
+import { isPaired, type Test } from '../catalogue/tests.ts';
 import { type Evidence, mapSeries, type Session, seeds, shared, verdictOf } from './evidence.ts';
+import type { ClaimVerdict } from './model.ts';
 import { changed, type FlawName, fixed, flawed, type PatternSetup, type Run, run, type Setup } from './setups.ts';
 
 const maxSeeds = 20;

@@ -1,7 +1,7 @@
 /** Reads `claims.tsv`: the statements of the specification in their original order, paraphrased and model-labelled. */
 
 import { readFileSync } from 'node:fs';
-import type { ClaimVerdict, EvaluatedClaim } from '../../harness/core/model/experiments/claims.ts';
+import type { ClaimVerdict, EvaluatedClaim } from './model.ts';
 
 export interface Row extends Omit<EvaluatedClaim, keyof ClaimVerdict> {
   /** An experiment that could test the claim. */

@@ -4,18 +4,21 @@ import { sumBy } from 'es-toolkit';
 import { milliseconds, seconds } from '../../harness/core/model/define.ts';
 import type { NodeFactory } from '../../harness/core/model/node.ts';
 import type { FaultRule, Scenario } from '../../harness/core/model/pattern.ts';
-import type { Target, Workload } from '../../harness/core/model/target.ts';
+import type { Workload } from '../../harness/core/model/target.ts';
 import type { JsonObject } from '../../harness/core/model/types.ts';
-import { inVariant, testsOf } from '../../harness/core/test/test.ts';
 import { assert } from '../../harness/core/util/errors.ts';
-import { type FullRunResult, type RunConfig, runOnce } from '../../harness/run/run.ts';
-import { runConfigOf, type VariantName } from '../../harness/run/run-config.ts';
+import { type RunConfig, runOnce } from '../../harness/run/run.ts';
+import { runConfigOf } from '../../harness/run/run-config.ts';
+import type { NamedTest } from '../catalogue/find-test.ts';
+import type { Target } from '../catalogue/flaws.ts';
+import type { FullRunResult } from '../catalogue/results.ts';
+import { inVariant, testsOf, type VariantName } from '../catalogue/tests.ts';
 import { nemeses, targets, workloads } from '../catalogue.ts';
 import { usual } from '../mechanisms/parts/scenario.ts';
 import { createService } from '../mechanisms/parts/service.ts';
 
 export type Setup = Omit<RunConfig, 'seed'>;
-export type PatternSetup = Setup & Required<Pick<Setup, 'pattern' | 'test'>>;
+export type PatternSetup = Setup & NamedTest;
 export type Run = FullRunResult;
 
 export const run = (setup: Setup, seed: number): Promise<Run> => runOnce({ ...setup, seed });
@@ -35,7 +38,7 @@ function variantNamed(name: FlawName, variant: VariantName): PatternSetup {
   return { ...runConfigOf(found, 'sim'), registries: { workloads, nemeses } };
 }
 
-export const flawed = (name: FlawName): PatternSetup => variantNamed(name, 'flawed');
+export const flawed = (name: FlawName): PatternSetup => variantNamed(name, 'buggy');
 export const fixed = (name: FlawName): PatternSetup => variantNamed(name, 'fixed');
 
 /** @param changes scenario overrides. Their `settings` override those of the variant. */

@@ -12,7 +12,7 @@ import { asWritten, template as first } from './replicated-partition/template.ts
 for (const target of Object.values(compositions)) provePatterns(target, [1, 2]);
 
 test('the cascade follows the diagram, except for the two transitions that need a leader before the heal', async () => {
-  const measured = Object.entries(await measureClaims(compositions.cascade, 'no-prevention', 'flawed'));
+  const measured = Object.entries(await measureClaims(compositions.cascade, 'no-prevention', 'buggy'));
   const others = measured.filter(([, found]) => found?.holds !== true).map(([id, found]) => [id, found?.holds]);
   expect(others).toEqual([
     ['cascade/recovery-new-leader', false],

@@ -1,5 +1,5 @@
 /** async-retry (https://github.com/vercel/async-retry), which wraps node-retry (https://github.com/tim-kos/node-retry). */
-import { defineTarget } from '../../harness/core/model/define.ts';
+import { defineTarget } from '../catalogue/define.ts';
 import { installOf, load, type Package } from './shared/load.ts';
 import { callers, guarded } from './shared/nodes.ts';
 import { reference, retryingGuard, retryPattern } from './shared/retries.ts';

@@ -1,8 +1,8 @@
 /** Bottleneck (https://github.com/SGrondin/bottleneck). */
 import { crashes } from '../../checkers/availability/crashes.ts';
 import { okShare } from '../../checkers/availability/ok-share.ts';
-import { defineFlaw, definePattern, defineTarget } from '../../harness/core/model/define.ts';
 import { readSettings } from '../../harness/core/model/settings.ts';
+import { defineFlaw, definePattern, defineTarget } from '../catalogue/define.ts';
 import { within } from '../mechanisms/parts/scenario.ts';
 import { sendWithin } from './shared/caller.ts';
 import { bulkheadControl, reference as common, hanging, perDependency } from './shared/limits.ts';

@@ -1,10 +1,11 @@
 /** cockatiel: composable circuit breaker, bulkhead and timeout policies (https://github.com/connor4312/cockatiel). */
 import { crashes } from '../../checkers/availability/crashes.ts';
 import { deadline } from '../../checkers/traffic/deadline.ts';
-import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '../../harness/core/model/define.ts';
+import { milliseconds, seconds } from '../../harness/core/model/define.ts';
 import type { Environment } from '../../harness/core/model/node.ts';
 import { readSettings } from '../../harness/core/model/settings.ts';
 import type { Nanos, VariantSettings } from '../../harness/core/model/types.ts';
+import { defineFlaw, definePattern, defineTarget } from '../catalogue/define.ts';
 import { promises } from '../mechanisms/circuit-breaker/patterns/promises.ts';
 import type { Guard } from './shared/caller.ts';
 import { withinCapacity } from './shared/capacity.ts';
@@ -198,7 +199,6 @@ const limiting = definePattern({
       'Use one bulkhead per dependency, with a short queue or none. Put the timeout inside the bulkhead, so that a request that times out frees its slot.',
   },
   worlds: ['sim'],
-  flaws: [],
   controls: [
     {
       name: 'hanging-dependency',

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import type { Target } from '../../harness/core/model/target.ts';
 import { refuseUninstalled } from '../../harness/run/uninstalled.ts';
+import type { Target } from '../catalogue/flaws.ts';
 import { provePatterns } from '../mechanisms/testing/prove-patterns.ts';
 import { libraries } from './index.ts';
 import { installOf } from './shared/load.ts';
@@ -14,7 +14,7 @@ describe.each(all.map((library) => [library.name, library] as const))('%s', (_na
 
 it('each library has a flaw or a control, and each flaw cites its documentation', () => {
   for (const { name, patterns } of all) {
-    const flaws = patterns.flatMap((pattern) => pattern.flaws);
+    const flaws = patterns.flatMap((pattern) => pattern.flaws ?? []);
     const controls = patterns.flatMap((pattern) => pattern.controls ?? []);
     expect({ name, isTried: flaws.length + controls.length > 0 }).toEqual({ name, isTried: true });
     for (const { documentation } of flaws) {
@@ -27,7 +27,7 @@ it('each library has a flaw or a control, and each flaw cites its documentation'
 it('each flaw has a reproduction that imports only its library and Node.js', () => {
   const folder = new URL('reproductions/', import.meta.url);
   const expected = all.flatMap(({ name, patterns }) =>
-    patterns.flatMap(({ flaws }) => flaws.map((flaw) => ({ library: name, file: `${name}.${flaw.name}.mjs` }))),
+    patterns.flatMap(({ flaws = [] }) => flaws.map((flaw) => ({ library: name, file: `${name}.${flaw.name}.mjs` }))),
   );
   expect(readdirSync(folder).sort()).toEqual(expected.map(({ file }) => file).sort());
   for (const { library, file } of expected) {

@@ -1,10 +1,10 @@
 /** lru-cache in front of a store (https://github.com/isaacs/node-lru-cache). */
 import { crashes } from '../../checkers/availability/crashes.ts';
-import { defineFlaw, definePattern, defineTarget } from '../../harness/core/model/define.ts';
 import type { Environment, Node } from '../../harness/core/model/node.ts';
 import { readSettings } from '../../harness/core/model/settings.ts';
 import type { Scenario } from '../../harness/core/model/target.ts';
 import type { Json, VariantSettings } from '../../harness/core/model/types.ts';
+import { defineFlaw, definePattern, defineTarget } from '../catalogue/define.ts';
 import { stampede } from '../mechanisms/cache/checkers/stampede.ts';
 import { cache } from '../mechanisms/cache/patterns.ts';
 import { reference as common } from '../mechanisms/cache/settings.ts';

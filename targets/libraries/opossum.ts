@@ -1,10 +1,10 @@
 /** opossum, a circuit breaker (https://nodeshift.dev/opossum/). */
 import { crashes } from '../../checkers/availability/crashes.ts';
 import { goodput } from '../../checkers/availability/goodput.ts';
-import { defineFlaw, definePattern, defineTarget } from '../../harness/core/model/define.ts';
 import type { Environment } from '../../harness/core/model/node.ts';
 import { readSettings } from '../../harness/core/model/settings.ts';
 import type { VariantSettings } from '../../harness/core/model/types.ts';
+import { defineFlaw, definePattern, defineTarget } from '../catalogue/define.ts';
 import { within } from '../mechanisms/parts/scenario.ts';
 import { type Guard, sendWithin } from './shared/caller.ts';
 import { withinCapacity } from './shared/capacity.ts';

@@ -1,6 +1,7 @@
 /** p-queue (https://github.com/sindresorhus/p-queue). */
-import { defineFlaw, definePattern, defineTarget } from '../../harness/core/model/define.ts';
+
 import { readSettings } from '../../harness/core/model/settings.ts';
+import { defineFlaw, definePattern, defineTarget } from '../catalogue/define.ts';
 import { sendWithin } from './shared/caller.ts';
 import { bulkheadControl, reference as common, hanging, perDependency } from './shared/limits.ts';
 import { installOf, load, type Package } from './shared/load.ts';

@@ -2,10 +2,10 @@
 
 import { crashes } from '../../checkers/availability/crashes.ts';
 import { type AdmissionOptions, admission } from '../../checkers/traffic/admission.ts';
-import { defineFlaw, definePattern, defineTarget } from '../../harness/core/model/define.ts';
 import type { NodeFactory } from '../../harness/core/model/node.ts';
 import { readSettings } from '../../harness/core/model/settings.ts';
 import type { Scenario } from '../../harness/core/model/target.ts';
+import { defineFlaw, definePattern, defineTarget } from '../catalogue/define.ts';
 import { callClient } from '../mechanisms/parts/clients.ts';
 import { field } from '../mechanisms/parts/fields.ts';
 import { staysBlocked } from './shared/blocked.ts';

@@ -1,11 +1,11 @@
 /** Runs every mechanism on containers: each buggy variant must fail within three runs, and the fixed variant must pass. */
 
 import { describe, expect, test } from 'vitest';
-import type { Flaw, Target } from '../../harness/core/model/target.ts';
-import { testOf } from '../../harness/core/test/test.ts';
 import { runOnce } from '../../harness/run/run.ts';
 import { scenarioOf, settingsOf } from '../../harness/run/run-config.ts';
-import { isSameSetup, setupOf } from '../../harness/suite/repeats.ts';
+import type { Flaw, Target } from '../catalogue/flaws.ts';
+import { isSameSetup, setupOf } from '../catalogue/pairs/repeats.ts';
+import { testOf } from '../catalogue/tests.ts';
 import { nemeses, targets, workloads } from '../catalogue.ts';
 
 const seeds = [1, 2, 3];
@@ -17,7 +17,7 @@ const flaws = testedTargets.flatMap((target) =>
     .filter(({ worlds }) => worlds.includes('docker'))
     .flatMap((pattern) =>
       // The controls of mechanisms are left out to save time.
-      pattern.flaws.map((flaw: Flaw) => ({
+      (pattern.flaws ?? []).map((flaw: Flaw) => ({
         name: `${pattern.id} ${flaw.name}`,
         target,
         pattern,
@@ -38,7 +38,7 @@ describe.each(titled)('%s', (_, testCase) => {
   // Flaws that share a scenario share a fixed variant, so run it only for the first of them.
   const isRepeat =
     flaws.find((other) => isSameSetup(setupOf(other, 'docker', {}), setupOf(testCase, 'docker', {}))) !== testCase;
-  const run = (variant: 'flawed' | 'fixed', seed: number) => {
+  const run = (variant: 'buggy' | 'fixed', seed: number) => {
     const scenario = scenarioOf(flaw, 'docker');
     const settings = settingsOf(target, testOf(flaw, variant), scenario);
     const registries = { workloads, nemeses };
@@ -46,7 +46,6 @@ describe.each(titled)('%s', (_, testCase) => {
       target,
       pattern,
       test: testOf(flaw, variant),
-      variant,
       scenario,
       settings,
       seed,
@@ -58,7 +57,7 @@ describe.each(titled)('%s', (_, testCase) => {
   test('the buggy variant fails', async () => {
     const seen: string[] = [];
     for (const seed of seeds) {
-      const { anomalies, verdicts } = await run('flawed', seed);
+      const { anomalies, verdicts } = await run('buggy', seed);
       // Include the reason for an inconclusive run, such as an overloaded host, in the failure message.
       seen.push(...anomalies, ...verdicts.filter(({ valid }) => valid === 'unknown').map(({ summary }) => summary));
       if (flaw.expect.some((name) => seen.includes(name))) return;

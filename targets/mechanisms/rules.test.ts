@@ -5,12 +5,12 @@
 
 import { expect, test } from 'vitest';
 import type { NodeFactory } from '../../harness/core/model/node.ts';
-import type { Target } from '../../harness/core/model/target.ts';
 import type { VariantSettings } from '../../harness/core/model/types.ts';
-import { testsOf } from '../../harness/core/test/test.ts';
 import { runOnce } from '../../harness/run/run.ts';
 import { runConfigOf } from '../../harness/run/run-config.ts';
 import { presets } from '../../nemeses/presets.ts';
+import type { Target } from '../catalogue/flaws.ts';
+import { testsOf } from '../catalogue/tests.ts';
 import { nemeses, targets, workloads } from '../catalogue.ts';
 
 const registries = { workloads, nemeses };

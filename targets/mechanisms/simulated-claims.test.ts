@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { Target } from '../../harness/core/model/target.ts';
-import { testsOf } from '../../harness/core/test/test.ts';
 import { runOnce } from '../../harness/run/run.ts';
 import { runConfigOf } from '../../harness/run/run-config.ts';
+import type { Target } from '../catalogue/flaws.ts';
+import { testsOf } from '../catalogue/tests.ts';
 import { nemeses, targets, workloads } from '../catalogue.ts';
 
 test.each([

@@ -6,9 +6,10 @@
 import { answered } from '../../checkers/availability/answered.ts';
 import { crashes } from '../../checkers/availability/crashes.ts';
 import { seconds } from '../../harness/core/model/define.ts';
-import type { Control, FailurePattern, Scenario, Target } from '../../harness/core/model/target.ts';
+import type { Control, Scenario } from '../../harness/core/model/target.ts';
 import type { JsonObject, NodeId } from '../../harness/core/model/types.ts';
 import { abstained, type Checker } from '../../harness/core/model/verdict.ts';
+import type { FailurePattern, Target } from '../catalogue/flaws.ts';
 import { programClients } from './clients.ts';
 import { topologies } from './topologies.ts';
 
@@ -39,7 +40,6 @@ export function ownProgram(command: string, workload: string, nodeNames: readonl
       symptoms: `A failure means that the program violated a guarantee of the ${workload} workload.`,
     },
     worlds: ['process'],
-    flaws: [],
     controls: [control],
   };
   const target: Target = {

@@ -3,11 +3,12 @@
 import { describe, expect, it } from 'vitest';
 import { type Draft, fail, fault, follows, historyOf, info, names, ok } from '../../checkers/lib/history.fixture.ts';
 import { nemesesOf } from '../../harness/core/faults/fault-plan.ts';
-import type { Target, Workload } from '../../harness/core/model/target.ts';
+import type { Workload } from '../../harness/core/model/target.ts';
 import type { Json } from '../../harness/core/model/types.ts';
-import { testsOf } from '../../harness/core/test/test.ts';
 import { recipesOf } from '../../harness/worlds/docker/images/images.ts';
 import { deliveries } from '../../workloads/deliveries.ts';
+import type { Target } from '../catalogue/flaws.ts';
+import { testsOf } from '../catalogue/tests.ts';
 import { wholePairs } from './cassandra/workloads.ts';
 import { runningCounts } from './flink/counts.ts';
 import { systems } from './index.ts';

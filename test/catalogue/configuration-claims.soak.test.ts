@@ -4,8 +4,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { runCli } from '../../cli/testing/run-cli.ts';
 import type { StartResult } from '../../harness/core/model/configuration-report.ts';
-import type { EvaluatedClaim } from '../../harness/core/model/experiments/claims.ts';
 import { type PrintedFile, printedConfigurations, runArguments } from '../../targets/claims/configurations.ts';
+import type { EvaluatedClaim } from '../../targets/claims/model.ts';
 import { folderWith, runConfiguration } from '../../targets/systems/testing/run-configuration.ts';
 import { specification } from '../testing/shared.ts';
 

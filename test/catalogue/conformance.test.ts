@@ -12,9 +12,10 @@ import { models } from '../../checkers/models/models.ts';
 import { transactionWorkloads } from '../../checkers/transactions/transactions.ts';
 import { nemesesOf } from '../../harness/core/faults/fault-plan.ts';
 import { seconds } from '../../harness/core/model/define.ts';
-import type { Target } from '../../harness/core/model/target.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
 import { parseHistory } from '../../harness/histories/store.ts';
+import type { Target } from '../../targets/catalogue/flaws.ts';
+import { testsOf } from '../../targets/catalogue/tests.ts';
 import * as catalogue from '../../targets/catalogue.ts';
 import { extensions } from '../../targets/extensions.ts';
 import {
@@ -85,8 +86,8 @@ describe.each(patterns.map(({ target, pattern }) => [pattern.id, target, pattern
   '%s',
   (_id, target, pattern) => {
     it('has a flaw or a control, and each flaw changes a setting of the reference', () => {
-      expect(pattern.flaws.length + (pattern.controls?.length ?? 0)).toBeGreaterThan(0);
-      for (const { name, switches } of pattern.flaws) {
+      expect(testsOf(pattern).length).toBeGreaterThan(0);
+      for (const { name, switches } of pattern.flaws ?? []) {
         expect(name).toMatch(kebab);
         const changed = Object.entries(switches).filter(([key, value]) => {
           expect(Object.keys(target.reference)).toContain(key);
@@ -98,7 +99,7 @@ describe.each(patterns.map(({ target, pattern }) => [pattern.id, target, pattern
 
     it('names only workloads, nemeses and models that exist, in worlds that its target has', () => {
       for (const world of pattern.worlds) expect(target.worlds).toContain(world);
-      for (const { scenario, inDocker } of pattern.flaws) {
+      for (const { scenario, inDocker } of pattern.flaws ?? []) {
         for (const { workload, faults } of [scenario, { ...scenario, ...inDocker }]) {
           expect([...Object.keys(workloads), ...(target.workloads ?? []).map(({ name }) => name)]).toContain(workload);
           expect(Object.keys(target.clients)).toContain(workload);

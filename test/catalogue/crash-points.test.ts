@@ -1,19 +1,24 @@
 /** Crash points fire at the recorded disk operation. The reference survives them, and acknowledging before a sync does not. */
 
 import { describe, expect, it } from 'vitest';
+import { createPool } from '../../controller/suite/workers/pool.ts';
 import { seconds } from '../../harness/core/model/define.ts';
 import type { FaultPlan } from '../../harness/core/model/target.ts';
-import { testOf } from '../../harness/core/test/test.ts';
 import { runOnce, type WorldFactory } from '../../harness/run/run.ts';
-import { type CrashPointOfRun, crashPointsOf, evenly, tryPoints } from '../../harness/suite/crash/crash-points.ts';
-import { type CrashTrials, tryCrashes } from '../../harness/suite/crash/crash-trials.ts';
-import { createPool } from '../../harness/suite/workers/pool.ts';
+import {
+  type CrashPointOfRun,
+  crashPointsOf,
+  evenly,
+  tryPoints,
+} from '../../targets/catalogue/disk-points/crash-points.ts';
+import { type CrashTrials, tryCrashes } from '../../targets/catalogue/disk-points/crash-trials.ts';
+import { testOf } from '../../targets/catalogue/tests.ts';
 import { nemeses, targets, type VariantRun, variantRuns, workloads } from '../testing/registries.ts';
 
 const seed = 1;
 const duration = seconds(1.5);
 const registry = { targets, nemeses, workloads };
-const [flawed, fixed] = variantRuns.filter(({ flaw }) => flaw.name === 'unsynced-ack') as [VariantRun, VariantRun];
+const [buggy, fixed] = variantRuns.filter(({ flaw }) => flaw.name === 'unsynced-ack') as [VariantRun, VariantRun];
 
 const run = (
   { target, flaw, variant, settings }: VariantRun,
@@ -23,7 +28,6 @@ const run = (
   runOnce({
     target,
     test: testOf(flaw, variant),
-    variant,
     settings,
     seed,
     world: 'sim',
@@ -38,7 +42,7 @@ const pointsOf = (subject: VariantRun, alone = false): Promise<readonly CrashPoi
 async function failuresOf(subject: VariantRun, most: number): Promise<(readonly string[])[]> {
   const { target, pattern, flaw, variant } = subject;
   const pool = createPool({ workers: 0, registryUrl: '', registry });
-  const base = { target: target.name, pattern: pattern.id, test: flaw.name, variant, overrides: { duration } };
+  const base = { target: target.name, pattern: pattern.id, test: flaw.name, label: variant, overrides: { duration } };
   const signal = new AbortController().signal;
   const points = evenly(await pointsOf(subject), most);
   let reported = 0;
@@ -71,7 +75,7 @@ describe('crash points', () => {
   });
 
   it('detect an acknowledgement before the sync', async () => {
-    const found = await failuresOf(flawed, 12);
+    const found = await failuresOf(buggy, 12);
     expect(found.length).toBeGreaterThan(0);
     expect(found.flat()).toContain('lost-write');
   });
@@ -103,7 +107,7 @@ it("a suite's crash trials fail an early acknowledgement and pass the reference"
         }),
     });
   expect(await trials(fixed)).toEqual({ kind: 'crash-trials', tried: 12, failed: [] });
-  const { failed: failures } = (await trials(flawed)) as CrashTrials;
+  const { failed: failures } = (await trials(buggy)) as CrashTrials;
   expect(failures.length).toBeGreaterThan(0);
 });
 

@@ -1,12 +1,13 @@
 /** A failed sync followed by power loss. Data from the failed sync is lost even if a later sync succeeds. */
 import { expect, test } from 'vitest';
 import { milliseconds, seconds } from '../../harness/core/model/define.ts';
-import type { FaultRule, Scenario, Target } from '../../harness/core/model/target.ts';
+import type { FaultRule, Scenario } from '../../harness/core/model/target.ts';
 import type { VariantSettings } from '../../harness/core/model/types.ts';
-import * as notebooks from '../../harness/run/notebook.fixture.ts';
 import { type FullRunResult, runOnce } from '../../harness/run/run.ts';
 import { scenarioOf } from '../../harness/run/run-config.ts';
 import { nemeses } from '../../nemeses/index.ts';
+import type { Target } from '../../targets/catalogue/flaws.ts';
+import * as notebooks from '../../targets/catalogue/notebook.fixture.ts';
 import { common } from '../../targets/mechanisms/consensus/patterns/scenario.ts';
 import { consensus } from '../../targets/mechanisms/consensus/patterns.ts';
 import { lock } from '../../targets/mechanisms/lock/patterns.ts';

@@ -1,21 +1,20 @@
 /** The generated fault matrix: what it injects, what it leaves out, what it finds and what it reports. */
 
 import { describe, expect, test } from 'vitest';
-import { decodeFinding } from '../../harness/core/codec/results.ts';
+import type { SuiteOptions } from '../../controller/suite/options.ts';
+import { suite } from '../../controller/suite/suite.fixture.ts';
+import { type FaultModel, matrixFaultOf, validateFaultModel } from '../../harness/core/faults/fault-model.ts';
 import { rulesOf } from '../../harness/core/faults/fault-plan.ts';
-import { mergeFaultCoverage } from '../../harness/core/matrix/fault-coverage.ts';
-import { patternsOf } from '../../harness/core/matrix/fault-matrix.ts';
-import { type FaultModel, matrixFaultOf, validateFaultModel } from '../../harness/core/matrix/fault-model.ts';
-import type { FaultPair } from '../../harness/core/model/finding.ts';
-import type { FailurePattern, Target } from '../../harness/core/model/target.ts';
 import type { History } from '../../harness/core/model/types.ts';
 import { unknown, valid } from '../../harness/core/model/verdict.ts';
-import { testsOf } from '../../harness/core/test/test.ts';
-import type { SuiteOptions } from '../../harness/suite/options.ts';
-import { suite } from '../../harness/suite/suite.fixture.ts';
 import { nemeses } from '../../nemeses/index.ts';
 import { untestedLine } from '../../reports/fault-coverage.ts';
 import { findingReplay } from '../../reports/model.ts';
+import type { FailurePattern, Target } from '../../targets/catalogue/flaws.ts';
+import { mergeFaultCoverage } from '../../targets/catalogue/matrix/fault-coverage.ts';
+import { patternsOf } from '../../targets/catalogue/matrix/fault-matrix.ts';
+import type { FaultPair } from '../../targets/catalogue/results.ts';
+import { testsOf } from '../../targets/catalogue/tests.ts';
 import { fanOutNode } from '../../targets/mechanisms/fan-out/fan-out.ts';
 import { fanOut } from '../../targets/mechanisms/fan-out/patterns.ts';
 import { queries } from '../../targets/mechanisms/fan-out/workloads/queries.ts';
@@ -88,23 +87,21 @@ test('finds request IDs that start at zero after a restart, which no scenario of
       fanOutNode({ ...environment, random: { ...environment.random, int: (min) => min } }, variant),
   };
   const { findings } = await run(target, { seeds: 6 });
-  expect(findings.map(({ pattern, status }) => [pattern.id, status])).toEqual([
-    ['fan-out/partial-results', 'reproduced'],
-    ['fan-out/fault-matrix', 'regressed'],
+  expect(findings.map(({ pattern, outcome }) => [pattern.id, outcome])).toEqual([
+    ['fan-out/partial-results', 'PASS'],
+    ['fan-out/fault-matrix', 'FAIL'],
   ]);
 });
 
 test('the default run takes one control, which rotates with the base seed', async () => {
   const namesAt = async (baseSeed: number) =>
-    (await run(small, { baseSeed }, true)).findings.at(-1)?.flaws.map(({ flaw }) => flaw.name);
+    (await run(small, { baseSeed }, true)).findings.at(-1)?.tests.map((result) => result.test.name);
   expect([await namesAt(5), await namesAt(6)]).toEqual([['at-coordinator'], ['at-worker']]);
 });
 
 test("the default run's replay command names the control that ran", async () => {
   const { findings } = await run(small, { baseSeed: 6 }, true);
-  expect(findings.map(decodeFinding).map(findingReplay).at(-1)).toContain(
-    'fan-out/fault-matrix --flaw at-worker --seed',
-  );
+  expect(findings.map(findingReplay).at(-1)).toContain('fan-out/fault-matrix --flaw at-worker --seed');
 });
 
 describe("if most runs of the default run's control prove nothing", () => {
@@ -117,17 +114,17 @@ describe("if most runs of the default run's control prove nothing", () => {
     const pattern = small.patterns[0] as FailurePattern;
     const controls = testsOf(pattern).map((own) => ({ ...own, scenario: { ...own.scenario, checkers: [idle] } }));
     const target = { ...small, patterns: [{ ...pattern, controls }] };
-    const found = (await run(target, { baseSeed: 6, seeds: 3 }, true)).findings.at(-1)?.flaws[0];
-    return [found?.status, found?.fixedTried];
+    const found = (await run(target, { baseSeed: 6, seeds: 3 }, true)).findings.at(-1)?.tests[0];
+    return [found?.outcome, found?.tried];
   };
 
   test('it takes more seeds, until half of its runs have passed', async () => {
-    expect(await resultWithout(6)).toEqual(['reproduced', 2]);
-    expect(await resultWithout(6, 7)).toEqual(['reproduced', 4]);
+    expect(await resultWithout(6)).toEqual(['PASS', 2]);
+    expect(await resultWithout(6, 7)).toEqual(['PASS', 4]);
   });
 
   test('it is inconclusive after eight seeds', async () => {
-    expect(await resultWithout(6, 7, 8, 10, 12)).toEqual(['unknown', 8]);
+    expect(await resultWithout(6, 7, 8, 10, 12)).toEqual(['INCONCLUSIVE', 8]);
   });
 });
 

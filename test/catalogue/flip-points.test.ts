@@ -2,23 +2,23 @@
 
 import { expect, test } from 'vitest';
 import { seconds } from '../../harness/core/model/define.ts';
-import type { FaultPlan, Flaw, Target } from '../../harness/core/model/target.ts';
-import { testOf } from '../../harness/core/test/test.ts';
+import type { FaultPlan } from '../../harness/core/model/target.ts';
 import { runOnce, type WorldFactory } from '../../harness/run/run.ts';
 import { scenarioOf, settingsOf } from '../../harness/run/run-config.ts';
-import { flipPointsOf } from '../../harness/suite/crash/flip-points.ts';
+import { flipPointsOf } from '../../targets/catalogue/disk-points/flip-points.ts';
+import type { Flaw, Target } from '../../targets/catalogue/flaws.ts';
+import { testOf } from '../../targets/catalogue/tests.ts';
 import { nemeses, targets, workloads } from '../../targets/catalogue.ts';
 
 const target: Target = targets.log;
-const flaw = target.patterns.flatMap(({ flaws }) => flaws).find(({ name }) => name === 'no-checksum') as Flaw;
+const flaw = target.patterns.flatMap(({ flaws = [] }) => flaws).find(({ name }) => name === 'no-checksum') as Flaw;
 const duration = seconds(1.5);
 
-function run(variantName: 'flawed' | 'fixed', faults: readonly FaultPlan[], createWorld?: WorldFactory) {
+function run(variantName: 'buggy' | 'fixed', faults: readonly FaultPlan[], createWorld?: WorldFactory) {
   const scenario = { ...scenarioOf(flaw, 'sim'), duration, faults };
   return runOnce({
     target,
     test: testOf(flaw, variantName),
-    variant: variantName,
     scenario,
     seed: 1,
     world: 'sim',
@@ -40,7 +40,7 @@ test('flips the first bytes of a record one at a time, each at the planned offse
     const { valid, history } = await run('fixed', [fault]);
     expect(valid).toBe('valid');
     expect(JSON.stringify(history.faults)).toContain(`byte ${fault.of.options?.byte} of`);
-    detected.push((await run('flawed', [fault])).valid === 'invalid');
+    detected.push((await run('buggy', [fault])).valid === 'invalid');
   }
   expect(detected).toContain(true);
 });

@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { progress } from '../../checkers/availability/progress.ts';
 import { milliseconds, seconds } from '../../harness/core/model/define.ts';
-import * as notebooks from '../../harness/run/notebook.fixture.ts';
 import type { FullRunResult } from '../../harness/run/run.ts';
 import { runOnce } from '../../harness/run/run.ts';
+import * as notebooks from '../../targets/catalogue/notebook.fixture.ts';
 import { nemeses } from '../../targets/catalogue.ts';
 import { common } from '../../targets/mechanisms/consensus/patterns/scenario.ts';
 import { consensus } from '../../targets/mechanisms/consensus/patterns.ts';

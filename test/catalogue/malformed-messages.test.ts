@@ -3,8 +3,8 @@
 import { expect, test } from 'vitest';
 import type { NodeFactory } from '../../harness/core/model/node.ts';
 import type { Json } from '../../harness/core/model/types.ts';
-import { type Test, testsOf } from '../../harness/core/test/test.ts';
 import { runOnce } from '../../harness/run/run.ts';
+import { type Test, testsOf } from '../../targets/catalogue/tests.ts';
 import { nemeses, workloads } from '../../targets/catalogue.ts';
 import { partitioning } from '../../targets/mechanisms/partitioning/patterns.ts';
 import { mergeCells } from '../../targets/mechanisms/quorum/checkers/dots.ts';

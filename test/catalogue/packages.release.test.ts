@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import type { SuiteResult } from '../../harness/core/codec/stored.ts';
+import type { SuiteResult } from '../../targets/catalogue/results.ts';
 import { adapters } from '../../targets/packages/index.ts';
 import { run } from '../testing/program.ts';
 
@@ -15,11 +15,11 @@ const bugs = adapters.flatMap(({ name, bugs = [] }) => bugs.map((bug) => ({ ...b
 it.each(bugs)('$id: $buggy fails and $fixed passes', async ({ id, buggy, fixed }) => {
   const { code, out, err } = await run(['run', id, '--json', '--fail-on', 'unknown'], folder);
   expect(code, err).toBe(0);
-  expect((JSON.parse(out) as SuiteResult).findings[0]?.flaws).toMatchObject([
+  expect((JSON.parse(out) as SuiteResult).findings[0]?.tests).toMatchObject([
     {
-      status: 'reproduced',
-      flawed: { valid: 'invalid', variant: { version: buggy } },
-      fixed: { valid: 'valid', variant: { version: fixed } },
+      outcome: 'PASS',
+      buggy: { shown: { valid: 'invalid', variant: { version: buggy } } },
+      shown: { valid: 'valid', variant: { version: fixed } },
     },
   ]);
 });

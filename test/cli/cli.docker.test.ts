@@ -43,7 +43,7 @@ async function inMidFault(out: string) {
     histories(out).find((file) => {
       const lines = readFileSync(file, 'utf8').split('\n');
       const count = (kind: string): number => lines.filter((line) => line.startsWith(`{"t":"${kind}"`)).length;
-      return count('strike') > count('heal');
+      return count('fault') > count('heal');
     });
   await expect.poll(historyInFault, { timeout: 90_000, interval: 50 }).toBeDefined();
   expect((await resourcesOf(started.child.pid)).length).toBeGreaterThan(4);

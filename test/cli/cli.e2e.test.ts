@@ -37,9 +37,9 @@ describe('run', () => {
 
   it('--json prints only JSON to standard output', async () => {
     const { code, out } = await run([...quick, '--json'], folder);
-    const document = JSON.parse(out) as { baseSeed: number; findings: { status: string }[]; reports: string[] };
+    const document = JSON.parse(out) as { baseSeed: number; findings: { outcome: string }[]; reports: string[] };
     expect(document).toMatchObject({ baseSeed: 0x5eed1a7e, interrupted: false });
-    expect(document.findings.map(({ status }) => status)).toEqual(['reproduced']);
+    expect(document.findings.map(({ outcome }) => outcome)).toEqual(['PASS']);
     for (const path of document.reports) expect(existsSync(path)).toBe(true);
     expect(code).toBe(0);
   });
@@ -52,7 +52,7 @@ describe('run', () => {
   });
 
   it('exits with 0 for the fixed variant alone and for the buggy variant alone', { tags: 'release' }, async () => {
-    for (const variant of ['fixed', 'flawed']) {
+    for (const variant of ['fixed', 'buggy']) {
       expect({ variant, code: (await run([...quick, '--variant', variant], folder)).code }).toEqual({
         variant,
         code: 0,

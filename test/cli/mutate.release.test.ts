@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { MutationResult } from '../../harness/core/model/experiments/mutants.ts';
+import type { MutationResult } from '../../targets/mutate/results.ts';
 import { run } from '../testing/program.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-mutate-'));

@@ -5,8 +5,8 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { CrashResult } from '../../cli/crash/json.ts';
-import { readSuite } from '../../harness/histories/store.ts';
 import { findingReplay } from '../../reports/model.ts';
+import { readSuite } from '../../targets/catalogue/read-suite.ts';
 import { program, run } from '../testing/program.ts';
 
 const store = `
@@ -74,7 +74,7 @@ it('prints replay commands that fail in the same way in a clean environment', as
   const twice = { BUG: 'twice' };
   const { findings } = await json('run app/none --seeds 1 --results load', 1, twice);
   await expectSameFailure(findings[0].replay);
-  const shrunk = await json(`shrink load/${findings[0].flaws[0].fixed.file} --limit 1s`, 0, twice);
+  const shrunk = await json(`shrink load/${findings[0].tests[0].shown.file} --limit 1s`, 0, twice);
   await expectSameFailure(shrunk.replay);
   const replayed = await json(`replay ${shrunk.file}`, 1, twice);
   await expectSameFailure(readSuite(dirname(replayed.file), 'findings').findings.map(findingReplay)[0]);

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import type { SuiteResult } from '../../harness/core/codec/stored.ts';
+import type { SuiteResult } from '../../targets/catalogue/results.ts';
 import { linkPackage, useProject } from '../docs/guides/project.ts';
 import { program } from '../testing/program.ts';
 
@@ -55,7 +55,7 @@ function pitchpole(line: string, variables = {}): { readonly status: number | nu
 }
 
 const read = (file: string): string => readFileSync(join(project(), file), 'utf8');
-const testIn = (folder: string) => (JSON.parse(read(`${folder}/result.json`)) as SuiteResult).findings[0]?.flaws[0];
+const testIn = (folder: string) => (JSON.parse(read(`${folder}/result.json`)) as SuiteResult).findings[0]?.tests[0];
 
 /** Replays a history, and returns the new one. */
 const replayed = (file: string, variables = {}): string =>
@@ -119,9 +119,9 @@ test('the command that is offered for checking a fix passes the fix without that
 
 test('with --nodes 5, the contract reads all five, in a worker and in a replay', () => {
   pitchpole('run kv/generated --search 1ms --seed 1 --nodes 5 --results five', { FIXED: '1' });
-  const { search, fixed } = testIn('five') ?? {};
+  const { search, shown } = testIn('five') ?? {};
   expect(search?.coverage.goals).toContainEqual(expect.objectContaining({ id: 'read n5' }));
-  expect(replayed(`five/${fixed?.file}`, { FIXED: '1' })).toBe(read(`five/${fixed?.file}`));
+  expect(replayed(`five/${shown?.file}`, { FIXED: '1' })).toBe(read(`five/${shown?.file}`));
 });
 
 test('only the flag changes the nodes of a contract', () => {

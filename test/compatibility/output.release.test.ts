@@ -1,11 +1,13 @@
 /**
- * The JSON that commands print and store keeps its fields and values. Each `<commit>-output.json.gz` holds the arguments, exit
+ * The JSON that commands print and store has the fields and values of earlier releases, after their migration. Each `<commit>-output.json.gz` holds the arguments, exit
  * code and JSON of each command, recorded from a build of that commit in `project/`. Never edit them.
  */
+
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import { upgradeResult } from '../../harness/histories/upgrade/result.ts';
 import { provideImages } from '../examples/images.ts';
 import { run } from '../testing/program.ts';
 import { readRecord, restoreRun } from './records.ts';
@@ -43,9 +45,21 @@ it.each(recorded)('%s', async (_, { words, ...before }) => {
   const expected =
     words[0] === 'crash' && words.includes('--keep-going') ? { ...before, stored: before.stored.slice(0, 1) } : before;
   const isSearch = words.includes('--search') || (words[0] === 'replay' && words.includes('--seeds'));
-  const facts = [...new Set(factsOf(expected))].filter((fact) => !isSearch || !dependsOnTrials.test(fact));
+  const facts = [...new Set(factsOf(upgraded(expected)))].filter((fact) => !isSearch || !dependsOnTrials.test(fact));
   expect(facts.filter((fact) => !now.has(fact))).toEqual([]);
 });
+
+/** What format 2 calls the fields of `shrink --json` and `crash --json`. */
+const renamed: Readonly<Record<string, string>> = { twins: 'variants', convicted: 'failed' };
+
+function upgraded(value: unknown, parent = ''): unknown {
+  if (Array.isArray(value)) return value.map((item) => upgraded(item, parent));
+  if (typeof value !== 'object' || value === null) return value === 'flawed' ? 'buggy' : value;
+  if ('baseSeed' in value && 'findings' in value) return upgradeResult(value as never);
+  const nameOfField = (name: string) =>
+    name === 'twin' ? (parent === 'twins' ? 'variant' : 'label') : (renamed[name] ?? name);
+  return Object.fromEntries(Object.entries(value).map(([name, item]) => [nameOfField(name), upgraded(item, name)]));
+}
 
 it.each([
   ['1f1cbc9', 'twice-none.none.shrunk.jsonl', 'pitchpole.config.ts', '"duplicate-effect"'],
@@ -96,7 +110,7 @@ it('a store fails again on a disk that 5dab48c2 kept', async () => {
 const varying = ['hash', 'version', 'pitchpole', 'node', 'values', 'config', 'folder', 'log of n0'];
 
 /**
- * One line for each field, such as `.findings[lock/double-grant].status = reproduced`. Names and booleans keep their value.
+ * One line for each field, such as `.findings[lock/double-grant].outcome = PASS`. Names and booleans keep their value.
  * Sentences, paths and numbers may change, so they keep only their type.
  */
 function factsOf(value: unknown, path = '', key = ''): string[] {
@@ -111,7 +125,7 @@ function factsOf(value: unknown, path = '', key = ''): string[] {
 
 /** Identifies an element of a list, so that the order may change. */
 function nameOf(item: unknown): string {
-  const { pattern, flaw, name, checker, id, point, findings } = Object(item);
+  const { pattern, test, name, checker, id, point, findings } = Object(item);
   // The ID of a stored run is its time.
-  return findings === undefined ? String(pattern?.id ?? flaw?.name ?? name ?? checker ?? id ?? point ?? '') : '';
+  return findings === undefined ? String(pattern?.id ?? test?.name ?? name ?? checker ?? id ?? point ?? '') : '';
 }

@@ -3,11 +3,11 @@ import { expect, it } from 'vitest';
 import { type ContractCall, keyValue } from '../../api/index.ts';
 import { adapter } from '../../bench/contracts/adapters/index.ts';
 import { serve } from '../../bench/contracts/serve.ts';
-import type { FailurePattern } from '../../harness/core/model/target.ts';
-import { type Test, testsOf } from '../../harness/core/test/test.ts';
 import { runOnce } from '../../harness/run/run.ts';
 import { runConfigOf } from '../../harness/run/run-config.ts';
 import { combine } from '../../targets/built-ins.ts';
+import type { FailurePattern } from '../../targets/catalogue/flaws.ts';
+import { type Test, testsOf } from '../../targets/catalogue/tests.ts';
 import { index as reference } from '../../targets/mechanisms/index/patterns.ts';
 import { callsOf } from '../../workloads/contracts/parts/hooks.ts';
 

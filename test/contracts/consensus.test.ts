@@ -4,10 +4,10 @@ import { type ContractCall, consensus } from '../../api/index.ts';
 import { adapter, client } from '../../bench/contracts/adapters/consensus.ts';
 import { serve } from '../../bench/contracts/serve.ts';
 import { measuresOf } from '../../harness/core/model/verdict.ts';
-import { type Test, testsOf } from '../../harness/core/test/test.ts';
 import { messageWithHint, Refusal } from '../../harness/core/util/errors.ts';
 import { runOnce } from '../../harness/run/run.ts';
 import { combine } from '../../targets/built-ins.ts';
+import { type Test, testsOf } from '../../targets/catalogue/tests.ts';
 import { consensus as reference } from '../../targets/mechanisms/consensus/patterns.ts';
 
 function run(name: string, options = {}, switches = {}, sink = (_line: string) => {}, service = {}) {

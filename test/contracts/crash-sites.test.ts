@@ -7,12 +7,12 @@ import { seconds } from '../../harness/core/model/define.ts';
 import { type Situation, situationNote } from '../../harness/core/model/steps.ts';
 import type { Nanos } from '../../harness/core/model/types.ts';
 import { searchCoverageOf } from '../../harness/core/search/coverage.ts';
-import { testsOf } from '../../harness/core/test/test.ts';
 import { assert } from '../../harness/core/util/errors.ts';
+import { serviceOpenings } from '../../harness/loop/shrink/service-script.ts';
 import { runOnce } from '../../harness/run/run.ts';
 import { type RunConfig, runConfigOf } from '../../harness/run/run-config.ts';
-import { serviceOpenings } from '../../harness/suite/shrink/service-script.ts';
 import { combine } from '../../targets/built-ins.ts';
+import { testsOf } from '../../targets/catalogue/tests.ts';
 import { notesOf } from '../../workloads/contracts/parts/limits.ts';
 
 const call = (at: number, action: string, input: string | number) =>

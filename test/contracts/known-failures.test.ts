@@ -6,18 +6,18 @@ import { acceptance } from '../../controller/results/known-failures.ts';
 import { exitCodeOfSuite } from '../../controller/results/outcome.ts';
 import type { Overrides } from '../../harness/core/model/finding.ts';
 import { decideBesideKnown } from '../../harness/core/test/concerns.ts';
-import { testsOf } from '../../harness/core/test/test.ts';
 import { asserted, itemAt } from '../../harness/core/util/asserted.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
+import { suspectOf } from '../../harness/loop/results/conclude.ts';
+import { sumVerified, verifiedOf } from '../../harness/loop/results/runs.ts';
+import { resultOf } from '../../harness/loop/results/test-result.ts';
+import { onFreshClusters } from '../../harness/loop/seeds/fresh-clusters.ts';
 import { runOnce } from '../../harness/run/run.ts';
 import { runConfigOf } from '../../harness/run/run-config.ts';
-import { suspectOf } from '../../harness/suite/results/conclude.ts';
-import { noSearch, sumVerified, verifiedOf } from '../../harness/suite/results/runs.ts';
-import { resultOf } from '../../harness/suite/results/test-result.ts';
-import { onFreshClusters } from '../../harness/suite/runners/fresh-clusters.ts';
 import { fixtureSuite } from '../../reports/fixtures.ts';
 import { displayStatus, findingSentence } from '../../reports/model.ts';
 import { combine } from '../../targets/built-ins.ts';
+import { testsOf } from '../../targets/catalogue/tests.ts';
 import { consensus as reference } from '../../targets/mechanisms/consensus/patterns.ts';
 import { sampled } from '../testing/sample.ts';
 
@@ -94,8 +94,8 @@ async function search(seed: number, plants: Plants) {
   const later = await onFreshClusters(first, 'sim', { known }, (continuation) => run({ known, continuation }));
   const verified = sumVerified([first, ...later].map(verifiedOf));
   const result = resultOf(
-    { verified, searched: noSearch, interrupted: false, shown: suspectOf(verified, known) ?? first },
-    { test, world: 'sim', overrides: {}, guided: false, baseSeed: seed, seeds: 1, known },
+    { verified, interrupted: false, shown: suspectOf(verified, known) ?? first },
+    { test, known },
   );
   const entries = known.map((entry) => ({ ...entry, pattern: pattern.id, until: '2999-01-01' }));
   const { accept } = acceptance(entries, [pattern.id], '2027-01-01');

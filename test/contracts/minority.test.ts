@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { RunResult } from '../../harness/core/model/finding.ts';
 import type { Role, Round } from '../../harness/core/search/round.ts';
 import { itemAt } from '../../harness/core/util/asserted.ts';
 import type { Contract } from '../../harness/service/contracts/contract.ts';
+import type { RunResult } from '../../targets/catalogue/results.ts';
 import { contracts, serviceOf } from './minority.fixture.ts';
 import { problemsOf, runsOf } from './simulated.ts';
 

@@ -7,11 +7,11 @@ import type { Settings } from '../../controller/options/options.ts';
 import { seconds } from '../../harness/core/model/define.ts';
 import { whyInconclusive } from '../../harness/core/model/finding.ts';
 import { untestedOf } from '../../harness/core/model/verdict.ts';
-import { testsOf } from '../../harness/core/test/test.ts';
+import { violationOf } from '../../harness/loop/results/runs.ts';
 import { runOnce } from '../../harness/run/run.ts';
 import { runConfigOf } from '../../harness/run/run-config.ts';
-import { violationOf } from '../../harness/suite/results/runs.ts';
 import { combine } from '../../targets/built-ins.ts';
+import { testsOf } from '../../targets/catalogue/tests.ts';
 import { route } from './stateless.fixture.ts';
 
 const hour = 3_600_000;

@@ -1,12 +1,13 @@
 /** Runs the scenarios of a service's contracts in the simulator. */
 
-import type { Overrides, RunResult } from '../../harness/core/model/finding.ts';
+import type { Overrides } from '../../harness/core/model/finding.ts';
 import { whyInconclusive } from '../../harness/core/model/finding.ts';
 import type { Target } from '../../harness/core/model/target.ts';
-import { testsOf } from '../../harness/core/test/test.ts';
 import { runOnce } from '../../harness/run/run.ts';
 import { runConfigOf } from '../../harness/run/run-config.ts';
 import { combine } from '../../targets/built-ins.ts';
+import type { RunResult } from '../../targets/catalogue/results.ts';
+import { testsOf } from '../../targets/catalogue/tests.ts';
 
 /** The anomalies of each scenario, or why it was inconclusive. @param scenario Default: all. */
 export async function problemsIn(target: Target, scenario?: string, seed = 1): Promise<string[]> {

@@ -3,9 +3,9 @@
 import { expect, test } from 'vitest';
 import { batch } from '../../api/index.ts';
 import { fail, historyOf, ok } from '../../checkers/lib/history.fixture.ts';
-import type { Finding } from '../../harness/core/model/finding.ts';
 import { unknown, type Verdict, valid } from '../../harness/core/model/verdict.ts';
 import { unpromisedOf } from '../../reports/unpromised.ts';
+import type { Finding } from '../../targets/catalogue/results.ts';
 import { givenOf } from '../../workloads/contracts/parts/guarded/model.fixture.ts';
 import { limit } from '../../workloads/contracts/parts/limits.ts';
 import { triesCandidates, withValidProposal } from '../../workloads/contracts/parts/unpromised.ts';

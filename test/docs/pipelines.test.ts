@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { runCli } from '../../cli/testing/run-cli.ts';
-import { readSuite } from '../../harness/histories/store.ts';
+import { readSuite } from '../../targets/catalogue/read-suite.ts';
 import { withoutSearch } from '../cli/nightly/pipeline.ts';
 import { examplesOf } from '../testing/page.ts';
 import { root } from '../testing/program.ts';

@@ -1,4 +1,4 @@
-/** Both sides of the edge of each exemption for outages. `busy-host` is in `harness/suite/trials/on-containers.test.ts`. */
+/** Both sides of the edge of each exemption for outages. `busy-host` is in `harness/loop/search/real-time.test.ts`. */
 import { describe, expect, it } from 'vitest';
 import { consensus, httpClient, keyValue } from '../../api/index.ts';
 import { fault } from '../../checkers/lib/history.fixture.ts';

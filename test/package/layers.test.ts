@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const { biomeOverrides, markdownTable, topFolders } = await import(join(root, 'lint/layers.mjs'));
+const { biomeOverrides, topFolders } = await import(join(root, 'lint/layers.mjs'));
 const imports = 'lint/style/noRestrictedImports';
 const globals = 'lint/style/noRestrictedGlobals';
 
@@ -51,11 +51,12 @@ const forbidden: readonly (readonly [file: string, line: string, rule: string])[
   ['harness/run/a.ts', "import '../../targets/index.ts';", imports],
   ['harness/run/b.ts', "import '../../cli/registry.ts';", imports],
   ['harness/run/c.ts', "import '../../checkers/linearizable.ts';", imports],
-  ['harness/run/d.ts', "import '../suite/suite.ts';", imports],
+  ['harness/run/d.ts', "import '../loop/loop.ts';", imports],
   ['harness/run/e.ts', "import '../histories/store.ts';", imports],
-  ['harness/suite/a.ts', "import '../../targets/index.ts';", imports],
-  ['harness/mutate/a.ts', "import '../../targets/index.ts';", imports],
-  ['harness/suite/b.ts', "import '../applications/points/run.ts';", imports],
+  ['harness/loop/a.ts', "import '../../targets/index.ts';", imports],
+  ['harness/loop/c.ts', "import '../../targets/catalogue/flaws.ts';", imports],
+  ['workloads/contracts/a.ts', "import type { Flaw } from '#targets/catalogue/flaws';", imports],
+  ['harness/loop/b.ts', "import '../applications/points/run.ts';", imports],
   ['harness/service/a.ts', "import '../applications/changes/observer.ts';", imports],
   ['harness/applications/changes/a.ts', "import '../points/run.ts';", imports],
   ['harness/applications/record/a.ts', "import '#harness/applications/points/run';", imports],
@@ -71,7 +72,7 @@ const forbidden: readonly (readonly [file: string, line: string, rule: string])[
   ['nemeses/b.ts', "import '../targets/index.ts';", imports],
   ['workloads/a.ts', "import '../nemeses/index.ts';", imports],
   ['workloads/b.ts', "import '../harness/run/run.ts';", imports],
-  ['reports/a.ts', "import '../harness/histories/store.ts';", imports],
+  ['reports/a.ts', "import '../harness/run/run.ts';", imports],
   ['reports/html/b.ts', "import '../../checkers/index.ts';", imports],
   ['targets/mechanisms/x/a.ts', "import 'node:fs';", imports],
   ['targets/mechanisms/x/b.ts', "import '../../../checkers/index.ts';", imports],
@@ -124,7 +125,7 @@ const allowed: readonly (readonly [file: string, line: string])[] = [
   ['harness/worlds/sim/ok.ts', "import '../core/types.ts';"],
   ['harness/worlds/docker/ok.ts', "import '../core/types.ts';\nimport 'node:fs';\nimport 'dockerode';"],
   ['harness/worlds/process/ok.ts', "import '../core/types.ts';\nimport '../sim/network.ts';\nimport 'node:fs';"],
-  ['harness/suite/ok.ts', "import '../run/run.ts';\nimport '../histories/store.ts';"],
+  ['harness/loop/ok.ts', "import '../run/run.ts';\nimport '../histories/store.ts';"],
   ['harness/histories/formats/ok.ts', "import '../../core/types.ts';\nimport './edn.ts';\nimport 'zod';"],
   ['harness/run/ok.ts', "import '../sim/world.ts';\nimport '../docker/world.ts';\nimport 'zod';"],
   ['cli/ok.ts', "import '../../targets/index.ts';\nimport '../../reports/model.ts';"],
@@ -175,9 +176,8 @@ describe('the lint rules', () => {
 
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  it('generates the checked-in Biome overrides and docs table (run `node lint/layers.mjs`)', async () => {
+  it('generates the checked-in Biome overrides (run `node lint/layers.mjs`)', async () => {
     expect(readFileSync(join(root, 'lint/layers.json'), 'utf8')).toBe(biomeOverrides());
-    expect(readFileSync(join(root, 'docs/architecture.md'), 'utf8')).toContain(markdownTable());
   });
 
   it.each(forbidden)('rejects in %s: %s', (file, _line, rule) => {

@@ -135,7 +135,7 @@ describe('from its own tarball, without any install script', () => {
     const lines = [
       `import { writeFileSync } from 'node:fs';`,
       `import { nodeProgram } from '${harness}/worlds/docker/bundle.js';`,
-      `import { bundle } from '${harness}/mutate/build.js';`,
+      `import { bundle } from './node_modules/pitchpole/dist/targets/mutate/build.js';`,
       `writeFileSync('container.mjs', await nodeProgram(${JSON.stringify(file)}));`,
       `writeFileSync('mutants.mjs', (await bundle({ entry: ${JSON.stringify(entry)} })).code);`,
       `for (const name of ['container', 'mutants']) console.log((await import(\`./\${name}.mjs\`)).default.seeds);`,
@@ -147,7 +147,7 @@ describe('from its own tarball, without any install script', () => {
   it('every built-in mechanism can be bundled for mutation, and loaded', { tags: 'release' }, () => {
     const lines = [
       `import { readdirSync, writeFileSync } from 'node:fs';`,
-      `import { bundle, ownFolder } from './node_modules/pitchpole/dist/harness/mutate/build.js';`,
+      `import { bundle, ownFolder } from './node_modules/pitchpole/dist/targets/mutate/build.js';`,
       `const folder = ownFolder + '/targets';`,
       `const files = readdirSync(folder, { recursive: true }).filter((file) => file.endsWith('/patterns.js'));`,
       `const text = files.map((file, index) => \`export * as m\${index} from './\${file}';\`).join('');`,

@@ -4,15 +4,15 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { httpClient } from '../../api/index.ts';
 import { exitCodeOfSuite } from '../../controller/results/outcome.ts';
-import { testsOf } from '../../harness/core/test/test.ts';
 import { itemAt } from '../../harness/core/util/asserted.ts';
 import { readHistory } from '../../harness/histories/history-file.ts';
+import { limitCost } from '../../harness/loop/search/cost.ts';
 import { runOnce } from '../../harness/run/run.ts';
 import { runConfigOf } from '../../harness/run/run-config.ts';
 import type { HttpOperation } from '../../harness/service/http/client.ts';
-import { createBudget } from '../../harness/suite/trials/budget.ts';
 import { violationsOf } from '../../reports/entries.ts';
 import { combine } from '../../targets/built-ins.ts';
+import { testsOf } from '../../targets/catalogue/tests.ts';
 import { client, cluster, idOn, killOfAll, quiet, searching, storeWith, suiteOf } from './store.fixture.ts';
 
 const strict = { failOn: undefined };
@@ -25,7 +25,7 @@ it('a trial that takes far more CPU time than its peers is stopped, and names th
     0,
   );
   let [usedMs, msPerCheck] = [0, 0];
-  const budget = createBudget(
+  const budget = limitCost(
     { trials: 5, cpuMs: 500, startMs: 0, simulated: 0, rounds: 10, successes: 500 },
     undefined,
     () => (usedMs += msPerCheck),

@@ -2,10 +2,10 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { exitCodeOfSuite } from '../../controller/results/outcome.ts';
-import type { SuiteResult } from '../../harness/core/model/finding.ts';
+import { mergeShards } from '../../controller/suite/merge.ts';
 import type { Target } from '../../harness/core/model/target.ts';
-import { readSuite } from '../../harness/histories/store.ts';
-import { mergeShards } from '../../harness/suite/results/merge.ts';
+import { readSuite } from '../../targets/catalogue/read-suite.ts';
+import type { SuiteResult } from '../../targets/catalogue/results.ts';
 import { sampled } from '../testing/sample.ts';
 import { cluster, type Flaw, hook, idOn, killOfAll, roundOf, searching, storeWith, suiteOf } from './store.fixture.ts';
 

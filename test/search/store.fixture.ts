@@ -5,16 +5,17 @@ import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { httpClient } from '../../api/index.ts';
 import { defineService, type ServiceInput } from '../../api/wrappers.ts';
+import type { SuiteOptions } from '../../controller/suite/options.ts';
+import { runSuite } from '../../controller/suite/suite.ts';
 import type { Overrides } from '../../harness/core/model/finding.ts';
-import type { FailurePattern, Target } from '../../harness/core/model/target.ts';
+import type { Target } from '../../harness/core/model/target.ts';
 import type { Role, Round } from '../../harness/core/search/round.ts';
 import { itemAt } from '../../harness/core/util/asserted.ts';
 import { createStore } from '../../harness/histories/store.ts';
 import type { FullRunResult } from '../../harness/run/run.ts';
 import type { HttpOperation } from '../../harness/service/http/client.ts';
-import type { SuiteOptions } from '../../harness/suite/options.ts';
-import { runSuite } from '../../harness/suite/suite.ts';
 import { combine } from '../../targets/built-ins.ts';
+import type { FailurePattern } from '../../targets/catalogue/flaws.ts';
 import type { Move } from '../../workloads/search/moves.ts';
 import { runsOf } from '../contracts/simulated.ts';
 
@@ -102,10 +103,10 @@ export function suiteOf(target: Target, name: string, options: Partial<SuiteOpti
     store,
     registry: { ...combine([target]), targets: { db: target } },
     registryUrl: '',
-    workers: 0,
     version: '0',
     environment: {},
     ...options,
+    flags: { workers: 0, ...options.flags },
   });
   return { store, result };
 }

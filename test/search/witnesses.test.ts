@@ -2,12 +2,12 @@
 import { describe, expect, it } from 'vitest';
 import { defineService, log } from '../../api/index.ts';
 import { exitCodeOfSuite } from '../../controller/results/outcome.ts';
-import type { SuiteResult } from '../../harness/core/model/finding.ts';
+import { mergeShards } from '../../controller/suite/merge.ts';
+import type { SuiteOptions } from '../../controller/suite/options.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import type { Round } from '../../harness/core/search/round.ts';
-import { readSuite } from '../../harness/histories/store.ts';
-import type { SuiteOptions } from '../../harness/suite/options.ts';
-import { mergeShards } from '../../harness/suite/results/merge.ts';
+import { readSuite } from '../../targets/catalogue/read-suite.ts';
+import type { SuiteResult } from '../../targets/catalogue/results.ts';
 import { lacksOf } from '../testing/witnesses.ts';
 import {
   cluster,

@@ -3,12 +3,13 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Cluster } from '../../harness/core/faults/cluster.ts';
 import { seconds } from '../../harness/core/model/define.ts';
-import type { ClientFactory, Connection, Target } from '../../harness/core/model/target.ts';
+import type { ClientFactory, Connection } from '../../harness/core/model/target.ts';
 import type { Completion, Invocation, NodeId } from '../../harness/core/model/types.ts';
 import type { World, WorldOptions } from '../../harness/core/model/world.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
 import { runOnce } from '../../harness/run/run.ts';
 import { createTimerQueue } from '../../harness/worlds/process/timer-queue.ts';
+import type { Target } from '../../targets/catalogue/flaws.ts';
 import { nemeses, workloads } from '../../targets/catalogue.ts';
 
 const nodes = ['n1', 'n2', 'n3'];

@@ -1,10 +1,10 @@
 /** Runs one variant of a pattern on containers. */
 
 import { onImage } from '../../controller/running/against.ts';
-import type { Target } from '../../harness/core/model/target.ts';
-import { inVariant, testsOf } from '../../harness/core/test/test.ts';
 import { type FullRunResult, runOnce } from '../../harness/run/run.ts';
-import { runConfigOf, type VariantName } from '../../harness/run/run-config.ts';
+import { runConfigOf } from '../../harness/run/run-config.ts';
+import type { Target } from '../../targets/catalogue/flaws.ts';
+import { inVariant, testsOf, type VariantName } from '../../targets/catalogue/tests.ts';
 import { nemeses, targets, workloads } from '../../targets/catalogue.ts';
 
 /** @param image as for `--image` */

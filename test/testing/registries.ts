@@ -2,10 +2,11 @@
 
 import type { Nemesis } from '../../harness/core/faults/cluster.ts';
 import { seconds } from '../../harness/core/model/define.ts';
-import type { FailurePattern, FaultRule, Flaw, Scenario, Target, Workload } from '../../harness/core/model/target.ts';
+import type { FaultRule, Scenario, Workload } from '../../harness/core/model/target.ts';
 import type { VariantSettings } from '../../harness/core/model/types.ts';
-import { testOf } from '../../harness/core/test/test.ts';
 import { type FullRunResult, runOnce } from '../../harness/run/run.ts';
+import type { FailurePattern, Flaw, Target } from '../../targets/catalogue/flaws.ts';
+import { testOf } from '../../targets/catalogue/tests.ts';
 import * as shipped from '../../targets/catalogue.ts';
 
 /** Includes the npm libraries that are installed, but not the packages that need a download. */
@@ -21,7 +22,7 @@ export interface VariantRun {
   readonly target: Target;
   readonly pattern: FailurePattern;
   readonly flaw: Flaw;
-  readonly variant: 'flawed' | 'fixed';
+  readonly variant: 'buggy' | 'fixed';
   readonly settings: VariantSettings;
 }
 
@@ -30,10 +31,10 @@ export const variantRuns: readonly VariantRun[] = Object.values(targets).flatMap
   target.patterns
     .filter(({ worlds }) => worlds.includes('sim'))
     .flatMap((pattern) =>
-      pattern.flaws.slice(0, target.kind === 'library' ? 1 : undefined).flatMap((flaw) => {
+      (pattern.flaws ?? []).slice(0, target.kind === 'library' ? 1 : undefined).flatMap((flaw) => {
         const fixed = { ...target.reference, ...flaw.scenario.settings };
         return [
-          { target, pattern, flaw, variant: 'flawed' as const, settings: { ...fixed, ...flaw.switches } },
+          { target, pattern, flaw, variant: 'buggy' as const, settings: { ...fixed, ...flaw.switches } },
           { target, pattern, flaw, variant: 'fixed' as const, settings: fixed },
         ];
       }),
@@ -52,7 +53,6 @@ export async function runVariant(
     target,
     pattern,
     test: testOf(flaw, variant),
-    variant,
     scenario,
     settings,
     seed,

@@ -2,16 +2,16 @@
 import { expect, test } from 'vitest';
 import { caveatNote, caveatsIn, withCaveats } from '#harness/core/faults/caveats';
 import { createRecorder } from '#harness/core/history/history';
-import type { RunResult } from '#harness/core/model/finding';
 import type { History, HistoryHeader } from '#harness/core/model/types';
 import { abstained, together, valid } from '#harness/core/model/verdict';
 import { concernsOfRuns } from '#harness/core/test/concerns';
-import { testOf } from '#harness/core/test/test';
-import { scenario } from '#harness/run/notebook.fixture';
 import { createSealableRecorder } from '#harness/run/recovery/sealable-recorder';
-import { sumVerified, verifiedOf } from '#harness/suite/results/runs';
-import { resultOf } from '#harness/suite/results/test-result';
+import { sumVerified, verifiedOf } from '../../harness/loop/results/runs.ts';
+import { resultOf } from '../../harness/loop/results/test-result.ts';
 import { testSentence, testStatus } from '../../reports/model.ts';
+import { scenario } from '../../targets/catalogue/notebook.fixture.ts';
+import type { RunResult } from '../../targets/catalogue/results.ts';
+import { testOf } from '../../targets/catalogue/tests.ts';
 
 /** The caveats come up during the recovery check, which keeps most events out of the history. */
 function historyWith(...caveats: string[]): History {
@@ -36,10 +36,7 @@ const runWith = (...caveats: string[]): RunResult => ({
 function resultWith(shown: RunResult, ...others: RunResult[]) {
   const verified = sumVerified([shown, ...others].map(verifiedOf));
   const control = testOf({ name: 'kill', about: '', switches: {}, expect: [], scenario });
-  return resultOf(
-    { verified, shown, searched: { tried: 0, operations: 0, faults: 0 }, interrupted: false },
-    { test: control, world: 'sim', overrides: {}, guided: false, baseSeed: 1, seeds: 3 },
-  );
+  return resultOf({ verified, shown, interrupted: false }, { test: control });
 }
 
 test('the caveats of a history are sorted, and listed once', () => {

@@ -3,6 +3,6 @@ import { it } from 'vitest';
 import { variantRuns } from '../testing/registries.ts';
 import { expectRepeatable } from '../testing/repeatable.ts';
 
-const buggy = variantRuns.filter(({ variant }) => variant === 'flawed');
+const buggy = variantRuns.filter(({ variant }) => variant === 'buggy');
 
 it.each(buggy)('$pattern.id $flaw.name', (subject) => expectRepeatable(subject));

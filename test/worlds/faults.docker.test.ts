@@ -22,7 +22,7 @@ const all = (Object.keys(checks) as Capability[]).filter((fault) => !simulatorOn
 beforeAll(async () => {
   const roles = probe.roles(3);
   const recorder = createRecorder({
-    pitchpole: 1,
+    pitchpole: 2,
     target: probe.name,
     world: 'docker',
     seed: 1,

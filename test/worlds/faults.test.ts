@@ -10,7 +10,7 @@ import { probe } from './faults/probe.ts';
 function createTestbed(seed = 1): Testbed {
   const roles = probe.roles(3);
   const recorder = createRecorder({
-    pitchpole: 1,
+    pitchpole: 2,
     target: probe.name,
     world: 'sim',
     seed,

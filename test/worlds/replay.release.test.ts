@@ -2,11 +2,12 @@
 
 import { expect, test } from 'vitest';
 import type { History } from '../../harness/core/model/types.ts';
-import { testOf } from '../../harness/core/test/test.ts';
+import { runScript } from '../../harness/loop/shrink/seeded-script.ts';
+import { type ShrinkConfig, shrink } from '../../harness/loop/shrink/shrink.ts';
 import { checkReplayedFaults, injectedOf } from '../../harness/run/cross-backend-replay.ts';
-import { originOf, replay } from '../../harness/run/replay.ts';
-import { runScript } from '../../harness/suite/shrink/seeded-script.ts';
-import { type ShrinkConfig, shrink } from '../../harness/suite/shrink/shrink.ts';
+import { replay } from '../../harness/run/replay.ts';
+import { originOf } from '../../targets/catalogue/find-test.ts';
+import { testOf } from '../../targets/catalogue/tests.ts';
 import { nemeses } from '../../targets/catalogue.ts';
 import { targets } from '../../targets/index.ts';
 import { unsyncedLogPattern } from '../../targets/mechanisms/consensus/patterns/unsynced-log.ts';
@@ -19,7 +20,7 @@ if (flaw === undefined) throw new Error('consensus/unsynced-log has no flaw');
 
 /** A failing simulator run of the buggy variant, whose schedule cuts the power of all nodes. */
 async function failInSimulator() {
-  const origin = { target, pattern: unsyncedLogPattern, test: testOf(flaw, 'flawed'), seed: 11, world: 'sim' } as const;
+  const origin = { target, pattern: unsyncedLogPattern, test: testOf(flaw, 'buggy'), seed: 11, world: 'sim' } as const;
   const { run } = await replay({ ...origin, registries: registry });
   expect(run.anomalies).toContain('lost-write');
   return { ...origin, history: run.history, settings: run.variant };

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import type { SuiteResult } from '#harness/core/codec/stored';
+import type { SuiteResult } from '#targets/catalogue/results';
 import { root, run } from '#test/testing/program';
 import { provideApplication } from './images.ts';
 
@@ -18,9 +18,9 @@ async function findingsOf(pattern: string, variables: Record<string, string> = {
   const folder = join(root, 'bench/published/applications', pattern.replace(/\/.*/, ''));
   const { out, err } = await run(['run', pattern, '--json', '--results', results], folder, variables);
   expect(out, err).not.toBe('');
-  const { fixed } = (JSON.parse(out) as SuiteResult).findings[0]?.flaws[0] ?? {};
-  const ids = fixed?.verdicts.flatMap(({ anomalies }) => anomalies.map(({ id, name }) => id ?? name));
-  return [...(ids?.sort() ?? ['no run']), ...(fixed?.doubts ?? [])];
+  const { shown } = (JSON.parse(out) as SuiteResult).findings[0]?.tests[0] ?? {};
+  const ids = shown?.verdicts.flatMap(({ anomalies }) => anomalies.map(({ id, name }) => id ?? name));
+  return [...(ids?.sort() ?? ['no run']), ...(shown?.doubts ?? [])];
 }
 
 const timeout = 1_200_000;

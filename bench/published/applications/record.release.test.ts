@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import type { SuiteResult } from '#harness/core/codec/stored';
+import type { SuiteResult } from '#targets/catalogue/results';
 import { lacksChromium, launchChromium } from '#test/testing/chromium';
 import { root, run, type Started, start } from '#test/testing/program';
 import { provideApplication } from './images.ts';
@@ -60,7 +60,7 @@ function checkedConfig(folder: string, file = 'pitchpole.config.ts'): string {
 async function runIn(folder: string, variables: Record<string, string>) {
   const { code, out, err } = await run(['run', '--json'], folder, variables);
   expect(out, err).not.toBe('');
-  const verdicts = (JSON.parse(out) as SuiteResult).findings.flatMap(({ flaws }) => flaws[0]?.fixed?.verdicts ?? []);
+  const verdicts = (JSON.parse(out) as SuiteResult).findings.flatMap(({ tests }) => tests[0]?.shown?.verdicts ?? []);
   return { code, findings: verdicts.flatMap(({ anomalies }) => anomalies.map(({ id, name }) => id ?? name)) };
 }
 

@@ -74,17 +74,17 @@ async function check(cwd: string, { variables, fails, known = [] }: Case, seed: 
   console.log(`${output.replace(/^ ….*\n/gm, '')}load average: ${loadavg()[0]?.toFixed(1)}`);
   expect(existsSync(join(results, 'result.json')), output).toBe(true);
   const { findings }: SuiteResult = JSON.parse(readFileSync(join(results, 'result.json'), 'utf8'));
-  const isKnown = ({ pattern, outcome, flaws }: SuiteResult['findings'][number]): boolean =>
+  const isKnown = ({ pattern, outcome, tests }: SuiteResult['findings'][number]): boolean =>
     pattern.id.endsWith('/generated') &&
     outcome === 'FAIL' &&
-    flaws.every(({ fixed }) => fixed?.anomalies.every((anomaly) => known.includes(anomaly)));
+    tests.every(({ shown }) => shown?.anomalies.every((anomaly) => known.includes(anomaly)));
   const others = findings.filter(
     (finding) => finding.accepted === undefined && (known.length === 0 || !isKnown(finding)),
   );
   const outcomes = new Set(others.map(({ outcome }) => outcome).filter((outcome) => outcome !== 'SKIPPED'));
   expect([...outcomes]).toEqual([fails === undefined ? 'PASS' : 'FAIL']);
-  const hasSymptom = others.some(({ pattern, flaws }) =>
-    flaws.some(({ fixed }) => fixed?.anomalies.some((anomaly) => pattern.contract?.symptoms.includes(anomaly))),
+  const hasSymptom = others.some(({ pattern, tests }) =>
+    tests.some(({ shown }) => shown?.anomalies.some((anomaly) => pattern.contract?.symptoms.includes(anomaly))),
   );
   expect(hasSymptom).toBe(fails !== undefined);
 }

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import type { SuiteResult } from '#harness/core/codec/stored';
 import { lacksServers } from '#harness/worlds/sim/lockstep/testing/available';
+import type { SuiteResult } from '#targets/catalogue/results';
 import { root, run } from '#test/testing/program';
 
 /** Each pattern, and the result of its buggy mode. */
@@ -36,7 +36,7 @@ async function resultOf(pattern: string, MODE: string): Promise<string> {
   expect(out, err).not.toBe('');
   if (code === 0) return err.includes('Suspicion:') ? 'suspicion' : 'pass';
   if (code === 2) return 'inconclusive';
-  const runs = (JSON.parse(out) as SuiteResult).findings[0]?.flaws[0]?.sweep?.runs ?? [];
+  const runs = (JSON.parse(out) as SuiteResult).findings[0]?.tests[0]?.sweep?.runs ?? [];
   const anomalies = runs.flatMap(({ verdicts }) => verdicts).flatMap((verdict) => verdict.anomalies);
   return [...new Set(anomalies.map(({ id }) => id))].join();
 }

@@ -2,9 +2,10 @@
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { TestResult } from '#harness/core/model/finding';
-import { latestRun, readSuite } from '#harness/histories/store';
+import { latestRun } from '#harness/histories/store';
 import { connectEngine } from '#harness/worlds/docker/engine/engine';
+import { readSuite } from '#targets/catalogue/read-suite';
+import type { TestResult } from '#targets/catalogue/results';
 import { marks } from './marks.ts';
 import type { Prepared } from './prepare.ts';
 

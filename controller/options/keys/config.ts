@@ -1,16 +1,17 @@
 /** The keys of a config file that no `define…` function refuses. */
 
-import type { Definitions, KnownFailure } from '#harness/config';
 import { checkedElsewhere, type Fields, mapOf, shapeOf, strictShapeOf } from '#harness/config-keys';
 import type { Nemesis } from '#harness/core/faults/cluster';
-import type { FaultExclusion, FaultModel } from '#harness/core/matrix/fault-model';
-import type { TargetInput } from '#harness/core/model/inputs';
+import type { FaultExclusion, FaultModel } from '#harness/core/faults/fault-model';
 import type { StubEffect } from '#harness/core/model/stack/stub';
-import type { BackgroundWork, Membership, System, Target, Workload } from '#harness/core/model/target';
+import type { BackgroundWork, Membership, System, Workload } from '#harness/core/model/target';
 import { memoized } from '#harness/core/util/memoized';
 import { suggestion } from '#harness/service/mistakes';
 import type { Service } from '#harness/service/service';
 import type { ComposeSystem } from '#harness/worlds/compose/compose-file';
+import type { TargetInput } from '#targets/catalogue/define';
+import type { Definitions, KnownFailure } from '#targets/catalogue/definitions';
+import type { Target } from '#targets/catalogue/flaws';
 import { imageRecipe, unknownContainerKeys } from './containers.ts';
 import { checker, faultPlan, pattern, scenarioOf } from './patterns.ts';
 import { clients } from './workloads.ts';

@@ -1,7 +1,6 @@
 /** The keys of a container and of an image. */
 
 import { checkedElsewhere, mapOf, oneOf, type Shape, shapeOf } from '#harness/config-keys';
-import type { TargetInput } from '#harness/core/model/inputs';
 import type {
   CopyMount,
   FileMount,
@@ -15,6 +14,7 @@ import type {
 } from '#harness/core/model/stack/container';
 import { runtimeKeys } from '#harness/core/model/stack/runtime-options';
 import type { ImageRecipe, OfficialImage } from '#harness/core/model/target';
+import type { TargetInput } from '#targets/catalogue/define';
 
 /** Containers come from functions, which are called with the default nodes and settings. */
 export function unknownContainerKeys(target: TargetInput): string[] {

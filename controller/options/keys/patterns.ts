@@ -1,21 +1,8 @@
 /** The keys of a pattern, down to its fault plans. */
 import { checkedElsewhere, oneOf, type Shape, shapeOf, strictShapeOf } from '#harness/config-keys';
-import type {
-  Claim,
-  Control,
-  Documentation,
-  DocumentCard,
-  FailurePattern,
-  FaultPlan,
-  FaultRule,
-  Flaw,
-  Resolution,
-  Scenario,
-  Signal,
-  Span,
-  Varied,
-} from '#harness/core/model/pattern';
+import type { Control, DocumentCard, FaultPlan, FaultRule, Scenario, Span, Varied } from '#harness/core/model/pattern';
 import type { Checker } from '#harness/core/model/verdict';
+import type { Claim, Documentation, FailurePattern, Flaw, Resolution, Signal } from '#targets/catalogue/flaws';
 import { workloadOptionsOf } from './workloads.ts';
 
 type PlanWith<Key extends string> = Extract<FaultPlan, Record<Key, unknown>>;

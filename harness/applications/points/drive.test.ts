@@ -2,16 +2,16 @@
 
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { folder, suite } from '#controller/suite/suite.fixture';
+import { notebook } from '#targets/catalogue/notebook.fixture';
 import type { Calls } from '../../core/faults/cluster.ts';
 import { malfunctionNote } from '../../core/faults/malfunction.ts';
 import { promisedClient } from '../../core/model/define.ts';
 import { type Checker, invalid, valid } from '../../core/model/verdict.ts';
 import type { PointInfo, PointSelection } from '../../core/test/points.ts';
 import { readHistory } from '../../histories/store.ts';
-import { notebook } from '../../run/notebook.fixture.ts';
 import { quiet } from '../../run/run.fixture.ts';
 import { action, resolveActions } from '../../service/actions/action.ts';
-import { folder, resultOfSuite } from '../../suite/suite.fixture.ts';
 import { createSimWorld } from '../../worlds/sim/world.ts';
 import { findingNotes, findingsChecker } from './check/findings.ts';
 import type { PointTest, Run, Tried } from './run.ts';
@@ -77,7 +77,7 @@ async function runBoth(scripts: Readonly<Record<string, Script>>, points: PointS
     worlds,
     clients: { [quiet.workload]: () => promisedClient(async () => ({ type: 'ok', output: null })) },
   };
-  const { findings } = await resultOfSuite([], {
+  const { findings } = await suite([], {
     patterns: [kindOf('a', [1, 2, 5]), kindOf('b', [1, 3, 4])].map((kind) => ({
       target,
       pattern: {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { notebook } from '#targets/catalogue/notebook.fixture';
 import { promisedClient } from '../../core/model/define.ts';
 import type { History } from '../../core/model/types.ts';
-import { notebook } from '../../run/notebook.fixture.ts';
 import { quiet, run } from '../../run/run.fixture.ts';
 import { action, resolveActions } from '../../service/actions/action.ts';
 import { workloadOf } from '../../service/actions/workload.ts';

@@ -1,6 +1,6 @@
 /** The kinds of test that a service with actions gets besides its load tests. */
 
-import type { FailurePattern, Scenario, Target } from '../../core/model/target.ts';
+import type { Pattern, Scenario, Target } from '../../core/model/target.ts';
 import type { Checker } from '../../core/model/verdict.ts';
 import { checkedPart, type ExploreOptions } from '../../core/test/points.ts';
 import type { TestDefinition } from '../../core/test/test.ts';
@@ -28,11 +28,10 @@ export function withPointTests(
 ): Patterns {
   const load = patterns.flatMap(({ controls = [] }) => controls).find(({ scenario }) => scenario.workload === workload);
   if (load === undefined) return { patterns };
-  const patternOf = (kind: PointTest): FailurePattern => ({
+  const patternOf = (kind: PointTest): Pattern => ({
     id: `${service}/${kind.name}`,
     title: `${service} ${kind.title}`,
     worlds,
-    flaws: [],
     controls: [definitionOf(kind, application, load.scenario)],
   });
   const applicable = allKinds.filter((kind) => kind.appliesTo?.(application) !== false);

@@ -35,7 +35,7 @@ export function createBuilder(header: HistoryHeader): Builder {
           log.complete(line.index, line.completion, line.at);
           unreturned--;
           break;
-        case 'strike': {
+        case 'fault': {
           const { t: _, ...fault } = line;
           log.fault(fault);
           break;

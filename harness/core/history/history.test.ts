@@ -4,7 +4,7 @@ import { createBuilder } from './builder.ts';
 import { createRecorder, type HistoryLine, linesOf } from './history.ts';
 
 const header: HistoryHeader = {
-  pitchpole: 1,
+  pitchpole: 2,
   target: 'toy',
   world: 'sim',
   seed: 7,

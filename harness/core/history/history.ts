@@ -27,7 +27,7 @@ export type HistoryLine =
         readonly due?: Nanos;
       })
   | { readonly t: 'return'; readonly index: number; readonly at: Nanos; readonly completion: Completion }
-  | ({ readonly t: 'strike' } & Omit<Fault, 'healed' | 'until'>)
+  | ({ readonly t: 'fault' } & Omit<Fault, 'healed' | 'until'>)
   | { readonly t: 'heal'; readonly id: number; readonly until: Nanos; readonly healed: Fault['healed'] }
   | ({ readonly t: 'observe' } & Observation)
   | ({ readonly t: 'event' } & NodeEvent)
@@ -85,7 +85,7 @@ export function createRecorder(header: HistoryHeader, sink?: (line: string) => v
     fault(fault) {
       const id = faults++;
       log.fault({ id, ...fault });
-      write?.({ t: 'strike', id, ...fault });
+      write?.({ t: 'fault', id, ...fault });
       return id;
     },
     heal(id, until, healed) {
@@ -143,7 +143,7 @@ export function* linesOf(history: History): Generator<string> {
     if (returnedAt !== undefined) put(returnedAt, 2, { t: 'return', index, at: returnedAt, completion });
   }
   for (const { healed, until, ...fault } of history.faults) {
-    put(fault.from, 0, { t: 'strike', ...fault });
+    put(fault.from, 0, { t: 'fault', ...fault });
     if (until !== undefined) put(until, 0, { t: 'heal', id: fault.id, until, healed });
   }
   for (const observation of history.observations) put(observation.at, 3, { t: 'observe', ...observation });

@@ -1,6 +1,5 @@
 /** Checks that a scenario's steps brought about their situation. Without it, a run without violations proves nothing. */
 
-import { lineageOf } from '../codec/header.ts';
 import { type Situation, situationNote, untestedNote } from '../model/steps.ts';
 import type { History } from '../model/types.ts';
 import { abstained, type Checker, measured, unknown, type Verdict, valid } from '../model/verdict.ts';
@@ -28,7 +27,7 @@ const asWitness = ({ because, goal = because, isSeen = false, isOfSearch }: Soug
 export const situationWith = (soughtIn: (history: History) => readonly Sought[]): Checker => ({
   name,
   check(history) {
-    if (lineageOf(history.header).script !== undefined) return abstained(name, 'a script has no steps');
+    if (history.header.script !== undefined) return abstained(name, 'a script has no steps');
     const notes = history.events.filter(({ kind }) => kind === 'note');
     const ending = notes.findLast((note) => note.name === situationNote)?.data as Situation | undefined;
     const { arose, because } = ending ?? { arose: false, because: 'the run ended first' };

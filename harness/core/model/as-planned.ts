@@ -1,5 +1,5 @@
 /**
- * Limits, alerts and the expectation that a flaw is detected are calibrated to a scenario's own faults and load. They
+ * Limits, alerts and an expected failure are calibrated to a scenario's own faults and load. They
  * do not apply if the user overrides either.
  *
  * Skipping a limit does not make a run inconclusive: the guarantees are still checked under any fault plan.

@@ -1,7 +1,6 @@
-/** The results of runs, tests, patterns and suites. `harness/core/codec` translates them from and to the stored format. */
+/** The results of runs, tests, patterns and suites. `result.json` stores them as they are. */
 
 import type { ExemptionCounts } from '../exemptions/exemptions.ts';
-import type { MatrixFault } from '../matrix/fault-model.ts';
 import type { NightlyChanges, WorstValue } from '../nights/model.ts';
 import type { FailureName } from '../search/failures.ts';
 import type { ProgramCode } from '../search/reached-code.ts';
@@ -9,12 +8,11 @@ import type { Round } from '../search/round.ts';
 import type { SearchTotals } from '../search/trials.ts';
 import type { Concern, Failure, Outcome } from '../test/outcome.ts';
 import type { Sweep } from '../test/points.ts';
-import type { Test, VariantName } from '../test/test.ts';
+import type { Test } from '../test/test.ts';
 import type { Witness } from '../test/witnesses.ts';
 import { seedText } from '../util/random.ts';
 import type { ConfigurationReport } from './configuration-report.ts';
-import type { StabilityMap } from './experiments/stability.ts';
-import type { FailurePattern, FaultPlan } from './pattern.ts';
+import type { FaultPlan, Pattern } from './pattern.ts';
 import type {
   Changes,
   Continuation,
@@ -31,8 +29,9 @@ import { abstentionsOf, together, type Validity, type Verdict, worst } from './v
 
 /** Identifies one run of a test. */
 export interface RunId {
-  readonly variant: 'flawed' | 'fixed';
   readonly seed: number;
+  /** See `Test.label`. */
+  readonly label?: string;
 }
 
 /** One run with its verdicts. */
@@ -44,8 +43,6 @@ export interface RunResult {
   readonly verdicts: readonly Verdict[];
   /** The distinct anomaly names, sorted. */
   readonly anomalies: readonly string[];
-  /** When and why the test's signal fired. */
-  readonly signal?: { readonly at: Nanos; readonly because: string };
   readonly operations: number;
   /** The share of the load's operations that succeeded, from 0 to 1. */
   readonly served?: number;
@@ -89,7 +86,7 @@ export interface RunResult {
   readonly logs?: Readonly<Record<NodeId, string>>;
   /** The file with the operations' HTTP requests and the log lines on the run's clock, next to the history. */
   readonly traceFile?: string;
-  /** The fault schedule, if it was not drawn from the seed, as in a guided search (`harness/suite/search/corpus.ts`). */
+  /** The fault schedule, if it was not drawn from the seed, as in a guided search. */
   readonly schedule?: readonly ScheduledFault[];
   /** The history file to replay, if the seed alone does not reproduce the run. */
   readonly replayFile?: string;
@@ -117,9 +114,9 @@ export const whyInconclusive = ({ doubts, verdicts, vacuous }: RunResult): strin
   'no reason was recorded';
 
 /** The smallest run found that fails with the same anomaly as the original run. */
-export interface ShrunkRun<Run = RunResult> {
+export interface ShrunkRun {
   /** The shrunk run, with its history. */
-  readonly run: Run;
+  readonly run: RunResult;
   /** The size of the original run. */
   readonly of: {
     readonly operations: number;
@@ -141,27 +138,27 @@ export interface ShrunkRun<Run = RunResult> {
 }
 
 /** The trials of `--search`, or of `replay --seeds`. */
-export interface SearchedTrials<Run = RunResult> extends SearchTotals {
+export interface SearchedTrials extends SearchTotals {
   /** In the order in which they were found, with known ones last. */
-  readonly failures: readonly DistinctFailure<Run>[];
+  readonly failures: readonly DistinctFailure[];
   /** The first trials without a verdict. */
-  readonly undecided?: readonly Run[];
+  readonly undecided?: readonly RunResult[];
   /** Only in results of 0.13.0: the first trial that passed although a node did not answer its last audit. */
-  readonly unanswered?: Run;
+  readonly unanswered?: RunResult;
   /** What the trials have reached of each server that ran as a Linux program in the simulator. */
   readonly code?: readonly ProgramCode[];
 }
 
-export interface DistinctFailure<Run = RunResult> extends FailureName {
+export interface DistinctFailure extends FailureName {
   /** The number of trials that had it. */
   readonly trials: number;
   /** The real time from the start of the search to the end of `run`. */
   readonly foundAfterMs: number;
   /** The first trial that had it. */
-  readonly run: Run;
-  readonly shrunk?: ShrunkRun<Run>;
+  readonly run: RunResult;
+  readonly shrunk?: ShrunkRun;
   /** Further trials that had it after other moves, and so perhaps for another reason. */
-  readonly others?: readonly Run[];
+  readonly others?: readonly RunResult[];
 }
 
 /** Of the `of` runs that were forked at `at`, `failed` ended in the same anomaly. */
@@ -177,39 +174,10 @@ export function pointOfNoReturn(moments: readonly FutureMoment[], share = 0.95):
   return moments[last + 1]?.at;
 }
 
-/** The buggy run repeated with the pattern's resolution applied when the signal fired. */
-export interface ResolvedRun<Run = RunResult> {
-  readonly run: Run;
-  /** When the resolution was applied. */
-  readonly at: Nanos;
-  /** The time from `at` to recovery. Absent if the system did not recover. */
-  readonly took?: Nanos;
-  /** The same time in the run without the resolution. */
-  readonly without?: Nanos;
-}
-
-export interface ClaimFinding {
-  readonly id: string;
-  readonly quote: string;
-  readonly status: 'confirmed' | 'refuted' | 'unknown';
-  readonly measured?: string;
-}
-
-interface RunTotals {
+export interface RunTotals {
   readonly tried: number;
   readonly operations: number;
   readonly faults: number;
-}
-
-/** The runs of a test that must fail. */
-export interface Searched<Run = RunResult> extends RunTotals {
-  /** Failed with an expected anomaly, and the signal fired if the test has one. */
-  readonly found?: Run;
-  /** Failed with an expected anomaly, but the signal did not fire. */
-  readonly silent?: Run;
-  /** Failed, but not with an expected anomaly. */
-  readonly other?: Run;
-  readonly last?: Run;
 }
 
 /** The number of runs in which a checker, such as an invariant, found an anomaly. */
@@ -222,22 +190,16 @@ export interface ViolationCount {
 export type { KnownViolation };
 
 /** The runs of a test that must pass. */
-export interface Verified<Run = RunResult> extends RunTotals {
-  readonly failed: readonly Run[];
+export interface Verified extends RunTotals {
+  readonly failed: readonly RunResult[];
   readonly violations?: readonly ViolationCount[];
-  readonly inconclusive: readonly Run[];
-  /** The runs that passed although the signal fired. */
-  readonly alarmed: readonly Run[];
+  readonly inconclusive: readonly RunResult[];
   /** The lowest `RunResult.served` of any passing run. The fewer operations succeed, the less a pass proves. */
   readonly leastServed?: number;
   /** The worst value of each measurement in any run. */
   readonly measurements?: readonly WorstValue[];
   /** The exemptions of all runs together. */
   readonly exemptions?: ExemptionCounts;
-  /** The number of runs that reached each mark. */
-  readonly marks: Readonly<Record<string, number>>;
-  /** The pairs of role and fault that any run injected. */
-  readonly faultPairs?: readonly string[];
   /** What limited the proof of any run, as clauses. A pass is then partial. */
   readonly caveats?: readonly string[];
   /** What the runs with a verdict had to put to the test, and how many of them did. */
@@ -255,21 +217,18 @@ export interface RunError {
   readonly run?: RunId;
 }
 
-/** The runs of a test and of its buggy variant, on one machine or several. The outcome is derived from this. */
+/** The runs of a test, on one machine or several. The outcome is derived from this. */
 export interface TestEvidence {
   readonly verified: Verified;
-  readonly searched: Searched;
-  /** The fixed variant on the buggy variant's seed, if the report shows another run instead. */
-  readonly paired?: RunResult;
   readonly error?: RunError;
   readonly interrupted: boolean;
 }
 
-/** The result of a test that must pass. If it has a buggy variant, the outcome and the totals are those of both. */
+/** The result of a test. */
 export interface TestResult
   extends Pick<
     Verified,
-    'violations' | 'leastServed' | 'measurements' | 'exemptions' | 'witnesses' | 'faultPairs' | 'operations' | 'faults'
+    'violations' | 'leastServed' | 'measurements' | 'exemptions' | 'witnesses' | 'operations' | 'faults'
   > {
   readonly test: Test;
   readonly outcome: Outcome;
@@ -296,59 +255,21 @@ export interface TestResult
   readonly inconclusive: number;
   /** The first run that did not pass cleanly, or else a typical one. */
   readonly shown?: RunResult;
-  /** The failure, shrunk as far as possible. In a pair, it is that of the buggy variant. Simulator only. */
+  /** The failure, shrunk as far as possible. Simulator only. */
   readonly shrunk?: ShrunkRun;
   /** For a test of points: the points, and one run for each start of the service. */
   readonly sweep?: Sweep & { readonly runs: readonly RunResult[] };
   /** Set if the runs were trials. `failedSeeds` then has only the first seed of each failure. */
   readonly search?: SearchedTrials;
-  readonly buggy?: {
-    readonly tried: number;
-    /** The first run that failed, or else the last one. */
-    readonly shown?: RunResult;
-    readonly resolved?: ResolvedRun;
-  };
-  /** What these runs show about the pattern's claims. */
-  readonly claims?: readonly ClaimFinding[];
-  /** The number of runs that reached each mark. Simulator only. */
-  readonly marks?: Readonly<Record<string, number>>;
-  /** Set by `pitchpole stability`. Simulator only. */
-  readonly stability?: StabilityMap;
+  /** Set if its sabotage does not apply to the workload. It then counts only if the pattern has no other test. */
+  readonly isInapplicable?: true;
   /** Set in a shard, for `pitchpole merge`. */
   readonly evidence?: TestEvidence;
 }
 
-/** How often a suite reached each of a target's marks (`Target.marks`). */
-export interface Coverage {
-  readonly target: string;
-  readonly marks: readonly {
-    readonly name: string;
-    /** The number of fixed runs that reached the mark. */
-    readonly runs: number;
-    /** The number that should reach it. */
-    readonly wanted: number;
-  }[];
-}
-
-/** Which faults a suite injected at which roles of a target. */
-export interface FaultCoverage {
-  readonly target: string;
-  readonly pairs: readonly FaultPair[];
-}
-
-/** One kind of fault at one role. */
-export interface FaultPair {
-  readonly role: string;
-  readonly fault: MatrixFault;
-  /** `excluded`: not injected, because the target's fault model excludes it. */
-  readonly status: 'tested' | 'untested' | 'excluded';
-  /** Why the fault matrix does not generate this pair. */
-  readonly because?: string;
-}
-
 /** The result of one pattern. */
 export interface Finding {
-  readonly pattern: FailurePattern;
+  readonly pattern: Pattern;
   readonly target: string;
   readonly world: WorldKind;
   /** The worst outcome of its tests. */
@@ -394,7 +315,8 @@ export interface Overrides extends Changes {
 
 /** The options of a suite, other than patterns and seeds. */
 export interface Asked {
-  readonly variants: 'both' | VariantName;
+  /** Only the tests with this label were run. */
+  readonly only?: string;
   readonly guided: boolean;
   readonly overrides: Overrides;
   /** The time of `--search`. */
@@ -403,6 +325,8 @@ export interface Asked {
 
 /** The result of `pitchpole run`. */
 export interface SuiteResult {
+  /** Version of the file format. */
+  readonly pitchpole: 2;
   readonly id: string;
   readonly version: string;
   readonly world: WorldKind;
@@ -411,10 +335,6 @@ export interface SuiteResult {
   readonly findings: readonly Finding[];
   readonly milliseconds: number;
   readonly interrupted: boolean;
-  /** For the targets that declare marks. Simulator only. */
-  readonly coverage?: readonly Coverage[];
-  /** For the simulated targets whose patterns were all run. */
-  readonly faultCoverage?: readonly FaultCoverage[];
   /** Versions, machine, image digests and flags, for the last section of the report. */
   readonly environment: Readonly<Record<string, string>>;
   /** Absent for a single run, such as a replay. */

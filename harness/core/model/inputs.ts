@@ -6,19 +6,7 @@
  */
 import { type Duration, parseDuration, toNanos } from '../util/duration.ts';
 import { HarnessError } from '../util/errors.ts';
-import type {
-  Control,
-  FailurePattern,
-  FaultPlan,
-  FaultRule,
-  Flaw,
-  HealthCheck,
-  Scenario,
-  Span,
-  System,
-  SystemContainer,
-  Target,
-} from './target.ts';
+import type { FaultPlan, FaultRule, HealthCheck, Scenario, Span, System, SystemContainer } from './target.ts';
 import type { Json, JsonObject } from './types.ts';
 
 /** `Base` with some fields replaced. Optional fields stay optional. */
@@ -56,19 +44,10 @@ export type ScenarioInput = Replace<
   }
 >;
 
-interface Scenarios {
+export interface Scenarios {
   scenario: ScenarioInput;
   inDocker: Partial<ScenarioInput>;
 }
-
-/** A `Flaw` whose durations may be text. */
-export type FlawInput = Replace<Flaw, Scenarios>;
-
-/** A `FailurePattern` whose durations may be text. */
-export type PatternInput = Replace<
-  FailurePattern,
-  { flaws: readonly FlawInput[]; controls: readonly Replace<Control, Scenarios>[] }
->;
 
 type HealthCheckInput = {
   [Name in keyof HealthCheck]: NonNullable<HealthCheck[Name]> extends number ? Duration : HealthCheck[Name];
@@ -81,9 +60,6 @@ export interface Containers {
   container: (...args: Parameters<System['container']>) => ContainerInput;
   helpers: (...args: Parameters<NonNullable<System['helpers']>>) => Readonly<Record<string, ContainerInput>>;
 }
-
-/** A `Target` whose durations may be text. */
-export type TargetInput = Replace<Target, { system: Replace<System, Containers>; patterns: readonly PatternInput[] }>;
 
 export function resolveSpan(span: SpanInput, name: string): Span {
   if (typeof span === 'object' && 'share' in span) return span;
@@ -149,15 +125,6 @@ export function resolveScenario(scenario: Partial<ScenarioInput>): Partial<Scena
 const resolveVariedOptions = (options: Readonly<Record<string, readonly Json[]>>) =>
   mapValues(options, (values, name) => each((value: Json) => resolveOption(value, name))(values));
 
-export const resolveFlaw = (flaw: FlawInput): Flaw =>
-  update(flaw, { scenario: resolveScenario, inDocker: resolveScenario });
-
-export const resolvePattern = (pattern: PatternInput): FailurePattern =>
-  update(pattern, { flaws: each(resolveFlaw), controls: each(resolveFlaw) });
-
-export const resolveTarget = (target: TargetInput): Target =>
-  update(target, { patterns: each(resolvePattern), system: resolveContainers });
-
 /** Wraps `container` and `helpers`, so that the containers that they return have numeric durations. */
 export function resolveContainers(system: Pick<Containers, 'container'> & Partial<Containers>): System {
   for (const key of ['container', 'helpers'] as const) {
@@ -176,7 +143,7 @@ const resolveHealthCheck = (check: Readonly<Record<string, unknown>>) =>
   mapValues(check, (value, name) => (name !== 'command' && typeof value === 'string' ? toNanos(value, name) : value));
 
 /** Converts the named fields that are present. Returns the same object if none changes. */
-function update<Result>(
+export function update<Result>(
   source: object,
   converters: Readonly<Record<string, (value: never, name: string) => unknown>>,
 ): Result {
@@ -201,7 +168,7 @@ function mapValues<From, To>(
 }
 
 /** Maps a list. Returns the same list if no item changes. */
-const each =
+export const each =
   <From, To>(convert: (item: From) => To) =>
   (items: readonly From[]): readonly unknown[] => {
     const converted = items.map((item) => convert(item));

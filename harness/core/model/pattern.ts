@@ -1,7 +1,7 @@
-/** A failure pattern: a kind of failure, the flaws that cause it, and the scenario in which each flaw must show. */
+/** A pattern: the tests that look for one kind of failure, each with its scenario. */
 import type { Rules } from './rules.ts';
 import type { Steps } from './steps.ts';
-import type { History, Json, JsonObject, Nanos, VariantSettings, WorldKind } from './types.ts';
+import type { Json, JsonObject, Nanos, VariantSettings, WorldKind } from './types.ts';
 import type { Checker } from './verdict.ts';
 
 /** `[min, max]` in nanoseconds, drawn uniformly. */
@@ -106,7 +106,7 @@ export interface Scenario {
   readonly leastSuccess?: number;
   /** Checkers in addition to the workload's own. */
   readonly checkers: readonly Checker[];
-  /** Target settings for both variants, such as a small snapshot threshold. */
+  /** Target settings, such as a small snapshot threshold. */
   readonly settings?: VariantSettings;
   /** Values that each run draws from its seed. They override the fields above. */
   readonly varied?: Varied;
@@ -121,51 +121,10 @@ export interface Varied {
   readonly concurrency?: readonly number[];
 }
 
-/** An alert on metrics and observations that should detect a failure. It must fire in the buggy variant and not in the fixed one. */
-export interface Signal {
-  readonly name: string;
-  /** The monitoring advice that the alert implements. */
-  readonly quote: string;
-  /** When the alert first fires and why, or undefined if it never does. */
-  fires(history: History): { readonly at: Nanos; readonly because: string } | undefined;
-}
-
-/** A deliberate bug: the reference implementation with one safeguard turned off, and a scenario that exposes it. */
-export interface Flaw {
-  readonly name: string;
-  /** One line that names the missing safeguard. */
-  readonly about: string;
-  /** The settings that differ from the reference. */
-  readonly switches: VariantSettings;
-  /**
-   * The buggy variant must fail with at least one of these anomalies. If the list is empty, this is a control: only the fixed
-   * variant is run, and it must pass.
-   */
-  readonly expect: readonly string[];
-  readonly scenario: Scenario;
-  /** Overrides for Docker, mostly longer times. */
-  readonly inDocker?: Partial<Scenario>;
-  readonly signal?: Signal;
-  /** The target is unchanged and the clients report wrong results instead (`harness/run/clients/sabotage.ts`). Any anomaly counts. */
-  readonly sabotage?: Sabotage;
-  /** For a flaw of a third-party library. */
-  readonly documentation?: Documentation;
-}
-
-/** What a library's documentation says about a behaviour. */
-export interface Documentation {
-  /** True if the behaviour contradicts the documentation and is therefore a bug. */
-  readonly isBroken: boolean;
-  /** A literal quotation. Absent if the documentation says nothing. */
-  readonly quote?: string;
-  /** Where it is documented, including the version. */
-  readonly source: string;
-}
-
 /** A kind of wrong result that `--sabotage` injects in the clients. */
 export type Sabotage = 'stale-read' | 'lost-write' | 'double-write';
 
-/** A test without a deliberate bug: the target must pass the scenario. */
+/** A test as a pattern lists it: the target must pass the scenario. */
 export interface Control {
   readonly name: string;
   /** One line that describes the scenario. */
@@ -189,37 +148,8 @@ export interface DocumentCard {
   readonly recoveryTime?: string;
 }
 
-/** A recommended response to a failure. An extra run applies it when the signal fires and measures the time to recovery. */
-export interface Resolution {
-  /** The recommendation, in one sentence. */
-  readonly quote: string;
-  /** One line that says what the run does. */
-  readonly about: string;
-  /** The names of the flaws that it applies to. Default: all. */
-  readonly flaws?: readonly string[];
-  /** `heal` ends all faults. A nemesis such as `operator` sends a command to the nodes. */
-  readonly act: 'heal' | { readonly nemesis: string; readonly options?: JsonObject };
-  /** When the system recovered after `since`, or undefined if it did not. Default: when client operations succeeded again. */
-  recoveredAt?(history: History, since: Nanos): Nanos | undefined;
-}
-
-/** A statement about a failure that the pattern's runs can confirm or refute. */
-export interface Claim {
-  /** `mechanism/slug`. */
-  readonly id: string;
-  /** The statement. */
-  readonly quote: string;
-  /** What was measured and whether the claim holds, or undefined if these runs cannot decide. */
-  measure(runs: ShownRuns): { readonly measured: string; readonly holds: boolean } | undefined;
-}
-
-/** The run of each variant that the report shows. */
-export interface ShownRuns {
-  readonly flawed?: History;
-  readonly fixed?: History;
-}
-
-export interface FailurePattern {
+/** The tests that look for one kind of failure. */
+export interface Pattern {
   /** `target/slug`. */
   readonly id: string;
   readonly title: string;
@@ -227,10 +157,7 @@ export interface FailurePattern {
   /** Where the pattern comes from: a paper, an incident report, a URL. Default: the card's `section`. */
   readonly source?: string;
   readonly worlds: readonly WorldKind[];
-  readonly flaws: readonly Flaw[];
-  readonly resolution?: Resolution;
-  readonly claims?: readonly Claim[];
-  /** Tests that have no buggy variant. */
+  /** The tests that the target must pass. */
   readonly controls?: readonly Control[];
   /** Set on the fault matrix, which pitchpole generates. Limits that are calibrated to a scenario's own faults are skipped. */
   readonly isGenerated?: boolean;

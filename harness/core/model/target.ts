@@ -2,13 +2,13 @@
 
 import type { ClientContainer, RunningClientProgram } from '../client-program/model.ts';
 import type { Nemesis } from '../faults/cluster.ts';
+import type { FaultModel } from '../faults/fault-model.ts';
 import type { Generator } from '../generators/generator.ts';
-import type { FaultModel } from '../matrix/fault-model.ts';
 import type { RequestRecorder } from '../trace/trace.ts';
 import type { Random } from '../util/random.ts';
 import type { Configuration } from './configuration.ts';
 import type { NodeFactory } from './node.ts';
-import type { FailurePattern, Sabotage } from './pattern.ts';
+import type { Pattern, Sabotage } from './pattern.ts';
 import type { ContainerChanges, SystemContainer } from './stack/container.ts';
 import type { Reach } from './stack/discovery.ts';
 import type { DockerRedirect, RedirectOptions } from './stack/docker-calls.ts';
@@ -30,19 +30,14 @@ import type {
 import type { Checker } from './verdict.ts';
 
 export type {
-  Claim,
   Control,
-  Documentation,
   DocumentCard,
-  FailurePattern,
   FaultPlan,
   FaultRule,
-  Flaw,
+  Pattern,
   Range,
-  Resolution,
   Sabotage,
   Scenario,
-  Signal,
   Span,
   Varied,
 } from './pattern.ts';
@@ -353,8 +348,6 @@ export interface Target {
    * simulator. `{ excludes: [] }` allows all. Default: for each scenario, the kinds of fault that it injects itself.
    */
   readonly faultModel?: FaultModel;
-  /** Coverage goals for a full suite: for each `Environment.mark` name, how many fixed-variant runs must reach it. */
-  readonly marks?: Readonly<Record<string, number>>;
   /** Thresholds that checkers need, such as `electionTimeoutMs`. */
   facts?(variant: VariantSettings): JsonObject;
   /**
@@ -367,9 +360,9 @@ export interface Target {
   /** Checker factories specific to this target, by name. */
   readonly checkers?: Readonly<Record<string, (options: never) => Checker>>;
   /** The failure patterns to test. */
-  readonly patterns: readonly FailurePattern[];
+  readonly patterns: readonly Pattern[];
   /** Patterns that run only if they are named. `defineService` puts its crash points here. Default: none. */
-  readonly optionalPatterns?: readonly FailurePattern[];
+  readonly optionalPatterns?: readonly Pattern[];
 }
 
 /** The parameters of a run that a workload's generators receive. */

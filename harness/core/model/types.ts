@@ -379,7 +379,7 @@ export interface Changes {
   readonly set?: Readonly<Record<string, string | number | boolean>>;
 }
 
-/** The settings of an implementation. A flaw changes some of them and leaves the rest equal. */
+/** The settings of an implementation. */
 export type VariantSettings = JsonObject;
 
 /** An image that a run used. */
@@ -426,20 +426,20 @@ export interface Provenance extends RecordedVariables {
 /** Describes the run. It has no date or run id, because the same seed must produce the same bytes. */
 export interface HistoryHeader extends Provenance {
   /** Version of the file format. */
-  readonly pitchpole: 1;
+  readonly pitchpole: 2;
   /** The version of pitchpole that made the run. Only that one repeats it exactly. Absent before 0.14.0. */
   readonly release?: string;
   readonly target: string;
   readonly pattern?: string;
-  /** The flaw whose scenario was run. Set for both variants. */
-  readonly flaw?: string;
-  /** Which variant was run: the buggy one (`flawed`) or the fixed one. */
-  readonly twin?: 'flawed' | 'fixed';
+  /** The name of the test within its pattern. */
+  readonly test?: string;
+  /** Tells the test from another of that name, as the catalogue's pairs need. */
+  readonly label?: string;
   readonly world: WorldKind;
   /** The simulator ran the real programs of a service. */
   readonly programs?: true;
   readonly seed: number;
-  /** The settings of that variant. */
+  /** The target's settings. */
   readonly variant: VariantSettings;
   readonly nodes: readonly NodeId[];
   readonly concurrency: number;
@@ -462,11 +462,11 @@ export interface HistoryHeader extends Provenance {
     readonly failover?: true;
   };
   /** The script, if the operations were scripted rather than generated. */
-  readonly story?: Script;
+  readonly script?: Script;
   /** The user's overrides of the scenario, which a replay needs. The faults are in `schedule`. */
   readonly changed?: Changes;
   /** The world that the scenario was written for, if the run was replayed in another one. */
-  readonly cameFrom?: WorldKind;
+  readonly sourceWorld?: WorldKind;
   /** Thresholds that checkers need from the target, such as `electionTimeoutMs`. */
   readonly facts?: JsonObject;
   /** The simulator also stalled nodes in the middle of handlers, at times drawn from the seed. Absent in older histories. */

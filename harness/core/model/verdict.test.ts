@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { worstStatus } from '../codec/stored.ts';
 import { validityOf } from './finding.ts';
 import { abstained, invalid, unknown, valid, worst } from './verdict.ts';
 
@@ -19,12 +18,5 @@ describe('combining results', () => {
     expect(validityOf([good, unknown('c', 'budget')], [])).toBe('unknown');
     expect(validityOf([good, abstained('d', 'skipped')], [])).toBe('valid');
     expect(validityOf([abstained('d', 'skipped')], [])).toBe('unknown');
-  });
-
-  it('ranks findings in the order crashed, regressed, not-reproduced, unknown, reproduced', () => {
-    expect(worstStatus([])).toBe('reproduced');
-    expect(worstStatus(['reproduced', 'unknown', 'not-reproduced'])).toBe('not-reproduced');
-    expect(worstStatus(['regressed', 'not-reproduced'])).toBe('regressed');
-    expect(worstStatus(['regressed', 'crashed'])).toBe('crashed');
   });
 });

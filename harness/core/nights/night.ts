@@ -1,6 +1,6 @@
 /** Reduces a suite's result, of any release, to what a comparison needs. */
 
-import type { Finding, RunResult, SuiteResult, TestResult } from '../model/finding.ts';
+import type { Asked, Finding, RunResult, SuiteResult, TestResult } from '../model/finding.ts';
 import { defined } from '../util/defined.ts';
 import { groupsOf } from '../util/groups.ts';
 import { measurementsOf } from './measurements.ts';
@@ -35,7 +35,7 @@ function testsOf(
     test: result.test.name,
     options: JSON.stringify([
       loadOf(result, world),
-      asked === undefined ? (flags ?? []) : [asked.variants, asked.overrides],
+      asked === undefined ? (flags ?? []) : [selectionOf(asked), asked.overrides],
     ]),
     demands: [...(pattern.contract?.promiseHashes ?? []), ...actionsOf(result)],
     checkers: checkersOf(result),
@@ -49,6 +49,11 @@ function testsOf(
     ...(result.sweep && hasAllActions && { passedSteps: passedStepsOf(result.sweep, result.test.name) }),
     measurements: worstValuesOf(result),
   }));
+}
+
+/** Nights are compared by a hash of their options, so these words never change. */
+function selectionOf({ only = 'both' }: Asked): string {
+  return only === 'both' || only === 'fixed' ? only : 'flawed';
 }
 
 /** Steps take their load from the promises, and points from the actions. */

@@ -29,7 +29,7 @@ export function concernsOfFinding(finding: Finding): Concern[] {
 
 /** A kind of sabotage that does not apply to the workload does not count, unless none applies. */
 export function applicableTests({ tests }: Finding): readonly TestResult[] {
-  const applicable = tests.filter(({ outcome, buggy }) => outcome !== 'INCONCLUSIVE' || buggy?.shown?.sabotaged !== 0);
+  const applicable = tests.filter(({ isInapplicable }) => !isInapplicable);
   return applicable.length > 0 ? applicable : tests;
 }
 

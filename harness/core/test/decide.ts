@@ -22,7 +22,7 @@ const effects: Readonly<Record<Concern['kind'], Standing>> = {
   aborted: 'error',
   /** A checker found an anomaly that `knownFailures` does not accept. */
   violation: 'fail',
-  /** A buggy variant did not fail as expected. */
+  /** A test that must fail did not fail as expected. */
   missed: 'fail',
   /** A signal fired without a violation. */
   'false-alarm': 'fail',

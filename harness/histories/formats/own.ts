@@ -31,7 +31,7 @@ function* tidyLines(text: Text, file: string): Generator<string> {
   for (const { value } of jsonElements(text, file)) yield `${JSON.stringify(tidy(value))}\n`;
 }
 
-const words: readonly string[] = ['t', 'type', 'phase', 'world', 'twin', 'kind'];
+const words: readonly string[] = ['t', 'type', 'phase', 'world', 'twin', 'label', 'kind'];
 const numbers: readonly string[] = ['pitchpole', 'seed', 'concurrency', 'index', 'process', 'id', 'at', 'until'];
 
 /** Normalizes the format's own fields. The inputs and outputs of operations are not changed. */

@@ -9,7 +9,7 @@ import { ednLinesOf } from './write-edn.ts';
 const runs = Number(process.env.PORCUPINE_RUNS ?? 1);
 
 const header = {
-  pitchpole: 1,
+  pitchpole: 2,
   target: 'x',
   world: 'sim',
   seed: 0,

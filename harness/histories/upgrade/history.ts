@@ -1,14 +1,31 @@
 /**
- * Earlier releases stored some facts of a history only as words. This reads those words once, as a file is opened, so that no other code has to.
+ * Turns a history of format 1 into one of format 2. Its lines are renamed before they are validated.
+ *
+ * Earlier releases also stored some facts of a history only as words. This reads those words once, as a file is opened, so that no other code has to.
  * The words here are those of the stored files, and never change.
  */
+
 import { type HookOutcome, hookFault, hookOutcomeNote } from '../../core/model/steps.ts';
 import type { Evidence, Fault, FaultShape, History, NodeEvent, Operation } from '../../core/model/types.ts';
 import { unknownNode } from '../../core/model/types.ts';
 import { coverageNote } from '../../core/search/coverage.ts';
 import { type StepNote, stepNote } from '../../core/search/round.ts';
 import { defined } from '../../core/util/defined.ts';
+import { isRecord } from '../schema.ts';
 import { upgradeCoverage } from './coverage.ts';
+import { currentTestName } from './names.ts';
+
+/** Returns any line of format 2 as it is. */
+export function upgradeLine(line: unknown): unknown {
+  if (!isRecord(line)) return line;
+  if (line.t === 'strike') return { ...line, t: 'fault' };
+  if (line.t !== 'header' || line.pitchpole !== 1) return line;
+  const { flaw, twin, story, cameFrom, ...header } = line;
+  // Format 1 calls every test that must pass `fixed`, and a history needs no label for that.
+  const label = twin === 'flawed' ? 'buggy' : undefined;
+  const test = typeof flaw === 'string' ? currentTestName(String(header.pattern), flaw) : flaw;
+  return { ...header, pitchpole: 2, ...defined({ test, label, script: story, sourceWorld: cameFrom }) };
+}
 
 /** From this revision on, a completion has its status as a note. */
 const firstRevisionWithNotes = 3;

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { nemeses, notebook, scenario, workloads } from '#targets/catalogue/notebook.fixture';
 import { openLoop, repeat } from '../../core/generators/generators.ts';
 import { milliseconds, promisedClient, seconds } from '../../core/model/define.ts';
 import type { Client, Connection } from '../../core/model/target.ts';
 import type { History, Nanos, Operation } from '../../core/model/types.ts';
 import { messageWithHint } from '../../core/util/errors.ts';
-import { nemeses, notebook, scenario, workloads } from '../notebook.fixture.ts';
 import { answering, quiet, run, withClient } from '../run.fixture.ts';
 
 describe('operations', () => {

@@ -1,9 +1,9 @@
 /** Sabotages a correct client of an in-memory register. */
 import { expect, test } from 'vitest';
+import { workloads } from '#targets/catalogue/notebook.fixture';
 import type { Client, Connection, Effect, Sabotage, Workload } from '../../core/model/target.ts';
 import { type Completion, type Invocation, type Json, type NodeEvent, sabotageNote } from '../../core/model/types.ts';
 import { createRandom } from '../../core/util/random.ts';
-import { workloads } from '../notebook.fixture.ts';
 import { createSaboteur } from './sabotage.ts';
 
 interface Done {

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { nemeses } from '#nemeses/index';
+import { notebook } from '#targets/catalogue/notebook.fixture';
 import { concat, once, repeat, sleep, stagger } from '../../core/generators/generators.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { NodeFactory } from '../../core/model/node.ts';
@@ -7,7 +8,6 @@ import type { BackgroundWork, ClientFactory, Workload } from '../../core/model/t
 import type { Json, JsonObject, NodeId } from '../../core/model/types.ts';
 import { defined } from '../../core/util/defined.ts';
 import { parseHistory } from '../../histories/history-file.ts';
-import { notebook } from '../notebook.fixture.ts';
 import { quiet, run } from '../run.fixture.ts';
 import { servingVerdicts } from '../vacuity/vacuity.ts';
 

@@ -62,7 +62,7 @@ const gentlePace = 0.2;
 export function checksRecovery({ scenario, script, world, test }: RunConfig): boolean {
   // A script has no further operations, and a target that may reject every request has nothing to recover to.
   if (script !== undefined || scenario.leastSuccess === 0) return false;
-  // A buggy variant only has to fail as expected.
+  // A test that must fail only has to fail as expected.
   const expectation = test?.expectation ?? 'pass';
   if (expectation !== 'pass' && !expectation.anomalies.includes(noRecoveryNote)) return false;
   // Real systems take from a second to many minutes to recover, so no default limit fits them.

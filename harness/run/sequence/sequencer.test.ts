@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { nemeses } from '#nemeses/index';
+import { notebook, workloads } from '#targets/catalogue/notebook.fixture';
 import { defineService } from '../../assembly/define-service.ts';
 import { timeLimit } from '../../core/generators/generators.ts';
 import { endOfLoad } from '../../core/measure/phases.ts';
@@ -7,7 +8,6 @@ import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { NodeFactory } from '../../core/model/node.ts';
 import type { FaultPlan, Scenario, Target, WorkloadPlan } from '../../core/model/target.ts';
 import type { History } from '../../core/model/types.ts';
-import { notebook, workloads } from '../notebook.fixture.ts';
 import { quiet, run } from '../run.fixture.ts';
 
 /** After a restart, a node ignores requests for `startsIn`. */

@@ -6,6 +6,7 @@ import {
 } from '../../core/exemptions/exemptions.ts';
 import { exemptionsOfExits } from '../../core/exemptions/exits.ts';
 import { doubtsIn, withCaveats } from '../../core/faults/caveats.ts';
+import { faultPairsOf } from '../../core/faults/fault-model.ts';
 import {
   describeClientError,
   describeMalfunction,
@@ -15,7 +16,6 @@ import {
 } from '../../core/faults/malfunction.ts';
 import { withStandIns } from '../../core/faults/stand-ins.ts';
 import { whyNoTraffic } from '../../core/faults/traffic.ts';
-import { faultPairsOf } from '../../core/matrix/fault-coverage.ts';
 import { isApplication } from '../../core/measure/application.ts';
 import { gapsOf } from '../../core/measure/coverage.ts';
 import { earlyEndOf } from '../../core/measure/early-end.ts';
@@ -120,12 +120,12 @@ const additions = [
   withCaveats,
 ];
 
-/** Runs the checkers and the signal. A checker that throws is inconclusive, but a mistake in an invariant is an error. */
+/** Runs the checkers. A checker that throws is inconclusive, but a mistake in an invariant is an error. */
 function checkHistory(
   history: History,
   checkers: readonly Checker[],
   config: RunConfig,
-): Pick<RunResult, 'verdicts' | 'anomalies' | 'signal'> {
+): Pick<RunResult, 'verdicts' | 'anomalies'> {
   const { target, scenario, test, driver, logs } = config;
   let mistake: HarnessError | undefined;
   const verdicts = excludingMalfunction(history, (part) => [
@@ -145,13 +145,12 @@ function checkHistory(
   ]);
   const names = new Set(verdicts.flatMap(({ anomalies }) => anomalies.map(({ name }) => name)));
   if (mistake !== undefined && names.size === 0) throw mistake;
-  const signal = test?.signal?.fires(history);
   const placed = scenario.steps?.hasEpisodes ? withEpisodes(verdicts, history, () => readLogLines(logs)) : verdicts;
   const all = scenario.checkCoverage === true ? withCoverage(placed, history) : placed;
   return {
     verdicts: additions.reduce((sum, add) => add(sum, history), all),
     anomalies: [...names].sort(),
-    ...defined({ signal }),
+    ...test?.observe?.(history),
   };
 }
 

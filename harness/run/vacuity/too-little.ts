@@ -47,9 +47,9 @@ function missingFault({ header: { schedule } }: History, { faults, duration }: S
   return missing && `the ${missing} fault did not begin within ${formatDuration(duration)}: increase --duration`;
 }
 
-/** Finds the skipped checker that was to detect the flaw. In a test without a flaw, any of the scenario's own checkers will do. */
+/** Finds the skipped checker that was to detect what the test aims at. Without such an aim, any of the scenario's own checkers will do. */
 function idleChecker({ test, scenario }: RunConfig, verdicts: readonly Verdict[]): string | undefined {
-  const expected = test?.flaw?.expect ?? [];
+  const expected = test?.aimsAt ?? [];
   const own = verdicts.filter(
     ({ checker }) => checker !== 'crashes' && scenario.checkers.some(({ name }) => name === checker),
   );

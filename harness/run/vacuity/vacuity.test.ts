@@ -1,16 +1,16 @@
 import { describe, expect, test } from 'vitest';
+import { nemeses, notebook, scenario, workloads } from '#targets/catalogue/notebook.fixture';
+import type { RunResult } from '#targets/catalogue/results';
+import { testOf } from '#targets/catalogue/tests';
 import type { Nemesis } from '../../core/faults/cluster.ts';
 import { limit } from '../../core/generators/generators.ts';
 import { milliseconds, seconds } from '../../core/model/define.ts';
-import type { RunResult } from '../../core/model/finding.ts';
 import type { NodeFactory } from '../../core/model/node.ts';
 import type { Scenario, WorkloadPlan } from '../../core/model/target.ts';
 import type { Completion, History } from '../../core/model/types.ts';
 import { abstained } from '../../core/model/verdict.ts';
 import { decide } from '../../core/test/decide.ts';
-import { testOf } from '../../core/test/test.ts';
-import { concernsOfSeeds, describePass } from '../../suite/results/conclude.ts';
-import { nemeses, notebook, scenario, workloads } from '../notebook.fixture.ts';
+import { concernsOfSeeds, describePass } from '../../loop/results/conclude.ts';
 import { answering, quiet, run, withClient } from '../run.fixture.ts';
 import type { RunConfig } from '../run.ts';
 import { scriptOf } from '../script.ts';
@@ -137,7 +137,7 @@ describe('an unresponsive target', () => {
     const faults = [{ nemesis: 'dark', first: milliseconds(500), lasts: milliseconds(100) }];
     for (const workload of ['adds', 'idle']) {
       const mute = { name: 'mute', about: '', switches: {}, expect: ['lost-write'], scenario };
-      const unchecked = { variant: 'flawed', test: testOf(mute, 'flawed') } as const;
+      const unchecked = { variant: 'buggy', test: testOf(mute, 'buggy') } as const;
       const { vacuous } = await run({ ...silentAfter(300), ...unchecked, scenario: { ...scenario, faults, workload } });
       expect(vacuous).toMatch(/but the last \d+ failed after all faults were healed \(timeout\)/);
     }
@@ -216,7 +216,7 @@ describe('across seeds', () => {
   function concluded(count: number) {
     const runs = { tried: 10, failed: [], alarmed: [], inconclusive: Array.from({ length: count }, () => vacuous) };
     const { outcome, cause } = decide([...concernsOfSeeds(control, runs, { interrupted: false })]);
-    return { outcome, because: cause?.because ?? describePass(control, runs, { interrupted: false }) };
+    return { outcome, because: cause?.because ?? describePass(runs, { interrupted: false }) };
   }
 
   test('a few vacuous runs are left out of the count', () => {

@@ -1,5 +1,4 @@
 /** What follows the load: retry unknown requests, wait for the invariants to hold, watch for late effects, and read once more. */
-import { lineageOf } from '../../core/codec/header.ts';
 import type { Generator } from '../../core/generators/generator.ts';
 import { nothing, phases, timeLimit } from '../../core/generators/generators.ts';
 import { any } from '../../core/generators/generators-by-thread.ts';
@@ -58,7 +57,7 @@ export function finalPhase({ actions, invariants: all }: Application, soFar: () 
     // One that held and no longer does gets its time again, because a background job may be in progress.
     const overdue = invariants.filter((invariant) => !holds(invariant));
     const isDecided = (invariant: Invariant): boolean => overdue.includes(invariant) || holds(invariant);
-    const watchTime = Math.min(watchTimeOf(all), lineageOf(soFar().header).script?.watch ?? Number.POSITIVE_INFINITY);
+    const watchTime = Math.min(watchTimeOf(all), soFar().header.script?.watch ?? Number.POSITIVE_INFINITY);
     return phases(watch(start + watchTime - now), readEach(isDecided));
   };
   return phases(

@@ -1,11 +1,11 @@
 // A model of a shop runs in virtual time, with slow and lost responses. Its bugs are the oracle for the invariants.
 
 import { describe, expect, test } from 'vitest';
+import { notebook } from '#targets/catalogue/notebook.fixture';
 import { sampled } from '#test/testing/sample';
 import { milliseconds, seconds } from '../../core/model/define.ts';
 import type { Connection } from '../../core/model/target.ts';
 import type { Completion, Invocation, Json } from '../../core/model/types.ts';
-import { notebook } from '../../run/notebook.fixture.ts';
 import { quiet, run } from '../../run/run.fixture.ts';
 import { atMostOnce, exactlyOnce } from '../invariants/effects.ts';
 import { always, eventually, type Invariant, sometimes } from '../invariants/invariant.ts';
@@ -187,7 +187,7 @@ describe('custom invariants', () => {
 
 test('sabotage that drops an accepted request is detected', async () => {
   const result = await check(undefined, 1, invariants, {
-    variant: 'flawed',
+    variant: 'buggy',
     test: { sabotage: 'lost-write', expectation: { anomalies: [] } },
   });
   expect(result.anomalies).toContain('lost-effect');

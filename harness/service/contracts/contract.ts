@@ -1,7 +1,7 @@
 /** What `implements` takes. The contracts themselves are in `workloads/contracts`. */
 
 import type { ResolvedStub } from '../../core/model/stack/stub.ts';
-import type { ClientFactory, FailurePattern, Scenario, Workload } from '../../core/model/target.ts';
+import type { ClientFactory, Pattern, Scenario, Workload } from '../../core/model/target.ts';
 import type { NodeId, WorldKind } from '../../core/model/types.ts';
 import type { ProgramDefinition } from '../client-program/definition.ts';
 import type { HttpOptions } from '../http/session.ts';
@@ -51,7 +51,7 @@ export interface ContractService {
 
 export interface ContractTests {
   /** Their IDs lack the name of the service. */
-  readonly patterns: readonly FailurePattern[];
+  readonly patterns: readonly Pattern[];
   readonly workloads: readonly Workload[];
   readonly clients: Readonly<Record<string, ClientFactory>>;
   /** Only if the mechanism keeps data on one node. */

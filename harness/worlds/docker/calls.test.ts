@@ -7,7 +7,7 @@ import type { AgentLink } from './agent-link.ts';
 import { createCallRecording } from './calls.ts';
 
 const header: HistoryHeader = {
-  pitchpole: 1,
+  pitchpole: 2,
   target: 'shop',
   world: 'docker',
   seed: 1,

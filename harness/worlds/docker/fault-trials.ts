@@ -18,7 +18,7 @@ export async function tryFaults(engine: Engine, image: string, names: readonly s
   const run = { seed: 1, variant: {} };
   const recorder = createRecorder({
     ...run,
-    pitchpole: 1,
+    pitchpole: 2,
     target: 'doctor',
     world: 'docker',
     nodes: Object.keys(roles),

@@ -123,7 +123,7 @@ test('a kept cluster stays up after its run until it is removed', async () => {
 test('a node that fails to start is reported with its last output and cleaned up', async () => {
   const roles = { n1: 'replica' };
   const header = {
-    pitchpole: 1,
+    pitchpole: 2,
     target: 'toy',
     world: 'docker',
     nodes: ['n1'],
@@ -161,7 +161,7 @@ describe('a system without a recipe', () => {
     const system = { container, inspect: ask, ready };
     const { node: _, ...others } = toy;
     const header = {
-      pitchpole: 1,
+      pitchpole: 2,
       target: 'own',
       world: 'docker',
       nodes: ['n1'],

@@ -57,7 +57,7 @@ async function open(handlers: string, options: Partial<ProcessOptions> = {}): Pr
     roles,
     seed: 5,
     messages: false,
-    recorder: createRecorder({ ...header, pitchpole: 1, workload: 'none', schedule: [] }),
+    recorder: createRecorder({ ...header, pitchpole: 2, workload: 'none', schedule: [] }),
     command: node(handlers),
     logs: join(folder, 'probe'),
     ...options,

@@ -43,7 +43,7 @@ const open = (): Promise<World> =>
     seed: 5,
     messages: false,
     recorder: createRecorder({
-      pitchpole: 1,
+      pitchpole: 2,
       target: 'probe',
       world: 'process',
       seed: 5,

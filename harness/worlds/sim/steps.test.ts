@@ -21,7 +21,7 @@ const node: NodeFactory = ({ disk, timers, network, self }) => ({
 async function run(rules?: Rules) {
   const [roles, seed, variant] = [{ n1: 'store' }, 1, {}];
   const recorder = createRecorder({
-    pitchpole: 1,
+    pitchpole: 2,
     target: 't',
     world: 'sim',
     seed,

@@ -3,8 +3,8 @@
  * acknowledges an increment after syncing it, or before if `careless` is set.
  */
 
+import { defineTarget } from '#targets/catalogue/define';
 import { createRecorder, type Recorder } from '../../core/history/history.ts';
-import { defineTarget } from '../../core/model/define.ts';
 import type { NodeFactory } from '../../core/model/node.ts';
 import type { Target } from '../../core/model/target.ts';
 import type { HistoryHeader, Json, JsonObject, NodeId } from '../../core/model/types.ts';
@@ -92,7 +92,7 @@ export function createToyWorld(options: ToyOptions = {}): ToyWorld {
   const roles = rolesOf(count);
   const lines: string[] = [];
   const header: HistoryHeader = {
-    pitchpole: 1,
+    pitchpole: 2,
     target: 'toy',
     world: 'sim',
     seed,

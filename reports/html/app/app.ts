@@ -50,7 +50,7 @@ function fromHash(page: FindingPage, hash: string): Partial<ViewState> {
   const [name, slug, ...rest] = hash.replace(/^#/, '').split('/').map(decode);
   const flaw = page.flaws.findIndex((candidate) => candidate.name === name);
   const variant = slug === 'run' ? page.flaws[flaw]?.primary : slug;
-  if (flaw < 0 || (variant !== 'flawed' && variant !== 'fixed' && variant !== 'shrunk')) return {};
+  if (flaw < 0 || (variant !== 'buggy' && variant !== 'fixed' && variant !== 'shrunk')) return {};
   const operation = rest.map((part) => /^op(\d+)$/.exec(part)?.[1]).find((number) => number !== undefined);
   return {
     flaw,
@@ -169,7 +169,7 @@ function press(key: string, page: FindingPage, state: ViewState): Partial<ViewSt
       return { selected: next, full: state.full || !(run?.summary?.operations.includes(next) ?? false) };
     }
     case 'f': {
-      const runs = (['shrunk', 'flawed', 'fixed'] as const).filter((which) => flaw?.[which] !== undefined);
+      const runs = (['shrunk', 'buggy', 'fixed'] as const).filter((which) => flaw?.[which] !== undefined);
       const next = runs[(runs.indexOf(state.variant) + 1) % runs.length];
       return next === undefined || next === state.variant ? undefined : { variant: next, selected: undefined };
     }

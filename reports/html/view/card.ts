@@ -46,13 +46,13 @@ function Measured({ page, flaw }: { page: FindingPage; flaw: FlawPage }): VNode 
   return html`<div>
     <h3>Measured${page.flaws.length > 1 ? ` with ${flaw.name}` : ''}</h3>
     <dl class="quotes">
-      <div><dt>${flaw.switches.length === 0 ? 'Scenario' : 'Missing safeguard'}</dt><dd>${flaw.about}${flaw.switches.length === 0 ? null : html` <code>${flaw.switches.map(({ name, fixed, flawed }) => `${name}: ${flawed} → ${fixed}`).join(', ')}</code>`}</dd></div>
+      <div><dt>${flaw.switches.length === 0 ? 'Scenario' : 'Missing safeguard'}</dt><dd>${flaw.about}${flaw.switches.length === 0 ? null : html` <code>${flaw.switches.map(({ name, fixed, buggy }) => `${name}: ${buggy} → ${fixed}`).join(', ')}</code>`}</dd></div>
       ${flaw.documentation === undefined ? null : html`<div><dt>Documentation</dt><dd>${flaw.documentation}</dd></div>`}
       <div><dt>Result</dt><dd>${flaw.because}</dd></div>
       ${flaw.signal === undefined ? null : html`<div><dt>Signal</dt><dd><${SignalLine} flaw=${flaw} /></dd></div>`}
       ${flaw.resolution === undefined ? null : html`<div><dt>Resolution tried</dt><dd>${flaw.resolution.quote}: ${flaw.resolution.outcome}.${flaw.resolution.file === undefined ? null : html` <a href=${`./${encodeURI(flaw.resolution.file)}`}>history</a>`}</dd></div>`}
       ${flaw.claims.map(({ id, quote, status, measured }) => html`<div><dt>Claim</dt><dd>${quote}. ${agreement[status]}${measured === undefined ? '' : `: ${measured}`}. A single run may only reflect its settings; <code>pitchpole claims ${id}</code> gives the verdict.</dd></div>`)}
-      ${flaw.signal === undefined || flaw.flawed === undefined ? null : html`<div><dt>Detection time</dt><dd>${detection(flaw.flawed)}${cited(card?.detectionTime)}</dd></div>`}
+      ${flaw.signal === undefined || flaw.buggy === undefined ? null : html`<div><dt>Detection time</dt><dd>${detection(flaw.buggy)}${cited(card?.detectionTime)}</dd></div>`}
       ${flaw.recovery === '' ? null : html`<div><dt>Recovery time</dt><dd>${flaw.recovery}${cited(card?.recoveryTime)}</dd></div>`}
     </dl>
   </div>` as VNode;
@@ -65,7 +65,7 @@ function SignalLine({ flaw }: { flaw: FlawPage }): VNode {
       : run.signal === undefined
         ? 'did not fire'
         : `fired at ${timestampText(run.signal.at)} (${run.signal.because})`;
-  return html`<span><b>${flaw.signal?.name}</b> (${flaw.signal?.quote}). Buggy: ${describe(flaw.flawed)}. Fixed: ${describe(flaw.fixed)}.</span>` as VNode;
+  return html`<span><b>${flaw.signal?.name}</b> (${flaw.signal?.quote}). Buggy: ${describe(flaw.buggy)}. Fixed: ${describe(flaw.fixed)}.</span>` as VNode;
 }
 
 /** The time from the most recent fault to the signal. */

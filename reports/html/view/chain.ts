@@ -1,8 +1,8 @@
 /** The stages of a cascading failure, and the stage at which each safeguard stops it. Rendered statically. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import type { Finding, RunResult } from '#harness/core/model/finding';
 import type { Stage, Stages } from '#harness/core/model/verdict';
+import type { Finding, RunResult } from '#targets/catalogue/results';
 import { Table } from './table.ts';
 
 interface Row extends Stages {

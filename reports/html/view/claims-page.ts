@@ -1,7 +1,7 @@
 /** The errors found in the specification, then all claims with their evidence in their original order. */
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import { claimStatuses, type EvaluatedClaim } from '#harness/core/model/experiments/claims';
+import { claimStatuses, type EvaluatedClaim } from '#targets/claims/model';
 import { claimLabels, countExperiments, errorsOf, tallyText, withStatus } from '../../claims.ts';
 import { visible } from '../../text.ts';
 import { Table } from './table.ts';

@@ -2,7 +2,7 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { type ConfigurationReport, type GuaranteeResult, placeText } from '#harness/core/model/configuration-report';
-import type { Finding } from '#harness/core/model/finding';
+import type { Finding } from '#targets/catalogue/results';
 import {
   changeText,
   configurationTitle,

@@ -19,7 +19,7 @@ export function EvidenceSections(props: ViewProps & { flaw: FlawPage; several: b
   const { flaw, several, state, slots } = props;
   // The shrunk run is too short for meaningful rates, so show those of the original run.
   const run = (state.variant === 'shrunk' ? undefined : flaw[state.variant]) ?? flaw[flaw.primary];
-  const runs = [flaw.flawed, flaw.fixed].filter((candidate) => candidate !== undefined);
+  const runs = [flaw.buggy, flaw.fixed].filter((candidate) => candidate !== undefined);
   const of = several ? html`<span class="of"> ${flaw.name}</span>` : null;
   const rates = useMemo(() => run && html`<${RateSentence} run=${run} />`, [run]);
   const breakdown = run && breakdownIn(flaw, run);

@@ -36,7 +36,7 @@ interface Row {
 
 /** One row per run that has a goodput verdict and a trigger. */
 function rowsOf(flaw: FlawPage): readonly Row[] {
-  return [flaw.flawed, flaw.fixed].flatMap((run): Row[] => {
+  return [flaw.buggy, flaw.fixed].flatMap((run): Row[] => {
     if (run?.history === undefined || !run.verdicts.some(({ checker }) => checker === 'goodput')) return [];
     const faults = run.history.faults.filter(({ skipped, until }) => skipped === undefined && until !== undefined);
     if (faults.length === 0) return [];

@@ -3,11 +3,11 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { counted, formatCount } from '#harness/core/measure/format';
-import type { MutationResult } from '#harness/core/model/experiments/mutants';
-import type { Coverage, FaultCoverage, Finding, SuiteResult, TestResult } from '#harness/core/model/finding';
 import { pointTotals } from '#harness/core/test/points';
 import { groupBy } from '#harness/core/util/groups';
 import { seedText } from '#harness/core/util/random';
+import type { Coverage, FaultCoverage, Finding, SuiteResult, TestResult } from '#targets/catalogue/results';
+import type { MutationResult } from '#targets/mutate/results';
 import { scenarioLines } from '../../contract.ts';
 import { type Entry, entriesOf, entryTitle } from '../../entries.ts';
 import { groupPairs, testedText } from '../../fault-coverage.ts';

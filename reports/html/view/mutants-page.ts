@@ -3,6 +3,7 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { counted } from '#harness/core/measure/format';
+import { seedText } from '#harness/core/util/random';
 import {
   categoryOf,
   isFound,
@@ -10,8 +11,7 @@ import {
   type MutantStatus,
   type MutationResult,
   scoreOf,
-} from '#harness/core/model/experiments/mutants';
-import { seedText } from '#harness/core/util/random';
+} from '#targets/mutate/results';
 import { breakdownRows, categoryLabels, meaningOf, replayOf, scoreText } from '../../terminal/mutants.ts';
 import { durationText } from '../../text.ts';
 import { Table } from './table.ts';

@@ -7,7 +7,7 @@ import { groupsOf } from '#harness/core/util/groups';
 import type { FindingPage, FlawPage } from '../../finding-page.ts';
 import { operationsByIndex } from '../../run-page.ts';
 import { statusMeaning } from '../../status.ts';
-import { requestText, variantLabel, visible } from '../../text.ts';
+import { requestText, visible } from '../../text.ts';
 import type { Cell } from '../../variants/cells.ts';
 import { withCode } from './code.ts';
 import { CompetingWrite } from './proof/race.ts';
@@ -79,7 +79,7 @@ function Grid({ page }: { page: FindingPage }): VNode {
       mark: 'none' as const,
       text: 'not run',
     };
-    const expected = (variant === 'flawed') === (mark === 'failed');
+    const expected = (variant === 'buggy') === (mark === 'failed');
     const tone = mark === 'none' || mark === 'unknown' ? mark : expected ? 'good' : 'bad';
     return html`<td class=${tone}><span aria-hidden="true">${marks[mark]}</span> ${text}</td>` as VNode;
   };
@@ -87,7 +87,7 @@ function Grid({ page }: { page: FindingPage }): VNode {
     only !== undefined && more.length === 0
       ? variants.map(
           (variant) =>
-            html`<tr><th scope="row">${variantLabel(variant)}</th>${worlds.map((world) => cell(only, variant, world))}</tr>`,
+            html`<tr><th scope="row">${variant}</th>${worlds.map((world) => cell(only, variant, world))}</tr>`,
         )
       : page.flaws.map(
           (flaw) => html`<tr><th scope="row">${flaw.name}</th>
@@ -96,9 +96,9 @@ function Grid({ page }: { page: FindingPage }): VNode {
   const heads =
     more.length === 0
       ? ['variant', ...worlds]
-      : ['flaw', ...worlds.flatMap((world) => variants.map((variant) => `${world}, ${variantLabel(variant)}`))];
+      : ['flaw', ...worlds.flatMap((world) => variants.map((variant) => `${world}, ${variant}`))];
   return html`<div class="grid scroll" tabindex="0" role="group" aria-label="Results by variant"><table>
     <thead><tr>${heads.map((head) => html`<th scope="col">${head}</th>`)}</tr></thead><tbody>${rows}</tbody></table></div>` as VNode;
 }
 
-const variants = ['flawed', 'fixed'] as const;
+const variants = ['buggy', 'fixed'] as const;

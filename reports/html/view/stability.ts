@@ -3,9 +3,9 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { formatCount } from '#harness/core/measure/format';
-import type { StabilityField, StabilityMap } from '#harness/core/model/experiments/stability';
-import type { VariantName } from '#harness/core/test/test';
-import { durationText, jsonText, variantLabel } from '../../text.ts';
+import type { StabilityField, StabilityMap } from '#targets/catalogue/stability/model';
+import type { VariantName } from '#targets/catalogue/tests';
+import { durationText, jsonText } from '../../text.ts';
 
 const glyphs = { back: '✓', away: '✕', overloaded: '–' } as const;
 
@@ -14,7 +14,7 @@ export function Stability({ map }: { map: StabilityMap }): VNode {
   const options = Object.entries(trigger.options).map(([name, value]) => `, ${name} ${jsonText(value)}`);
   return html`<section class="stability"><h3>Stability map</h3>
     <p>Trigger: ${trigger.nemesis}${options}. ${sentenceOf(map)}</p>
-    <div class="columns">${(['flawed', 'fixed'] as const).map((variant) => {
+    <div class="columns">${(['buggy', 'fixed'] as const).map((variant) => {
       const rows = fields[variant];
       return rows === undefined ? null : html`<${Grid} name=${nameOf(variant, map)} rows=${rows} map=${map} />`;
     })}</div>
@@ -26,11 +26,11 @@ export function Stability({ map }: { map: StabilityMap }): VNode {
 
 /** Without a buggy variant to compare with, the system under test is not called "fixed". */
 const nameOf = (variant: VariantName, { fields }: StabilityMap): string =>
-  fields.flawed === undefined ? 'system under test' : `${variantLabel(variant)} variant`;
+  fields.buggy === undefined ? 'system under test' : `${variant} variant`;
 
 function sentenceOf(map: StabilityMap): string {
   const { fields, watched } = map;
-  const counts = (['flawed', 'fixed'] as const).flatMap((variant) => {
+  const counts = (['buggy', 'fixed'] as const).flatMap((variant) => {
     const all = fields[variant]?.flat();
     if (all === undefined) return [];
     return [

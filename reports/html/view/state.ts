@@ -1,7 +1,7 @@
 /** The view state of a finding's page. The static markup and the app start from the same state, which hydration requires. */
 
-import type { StabilityMap } from '#harness/core/model/experiments/stability';
 import type { Anomaly } from '#harness/core/model/verdict';
+import type { StabilityMap } from '#targets/catalogue/stability/model';
 import type { Breakdown } from '../../breakdown.ts';
 import type { FindingPage, FlawPage } from '../../finding-page.ts';
 import type { RunPage } from '../../run-page.ts';
@@ -73,7 +73,7 @@ export const firstState = (page: FindingPage): ViewState => {
 /** The run that the sentence is about. Only that of an expected failure is taken from the shrunk run. */
 export const firstRun = (flaw: FlawPage | undefined): Shown =>
   flaw === undefined
-    ? 'flawed'
+    ? 'buggy'
     : flaw.shrunk !== undefined && outcomeOf(flaw.status) === 'PASS'
       ? 'shrunk'
       : flaw.primary;

@@ -79,7 +79,7 @@ export function SummarySection({
   const variant = open ? state.variant : firstRun(flaw);
   const run = flaw[variant];
   const { Timeline } = slots;
-  const choices = (['shrunk', 'flawed', 'fixed'] as const).filter((which) => flaw[which] !== undefined);
+  const choices = (['shrunk', 'buggy', 'fixed'] as const).filter((which) => flaw[which] !== undefined);
   const full = open && state.full && Timeline !== undefined;
   const select = (index: number): void => actions.set({ flaw: position, variant, selected: index });
   return html`<section class="what-happened" aria-label="What happened">

@@ -21,18 +21,18 @@ const barsHeight = 56;
 const headHeight = 26;
 
 export function VariantTable({ flaw, width }: { flaw: FlawPage; width: number }): VNode {
-  const runs = [flaw.flawed, flaw.fixed].filter((run) => run?.history !== undefined) as (RunPage & {
+  const runs = [flaw.buggy, flaw.fixed].filter((run) => run?.history !== undefined) as (RunPage & {
     history: History;
   })[];
   const endedAt = Math.max(0, ...runs.map(({ history }) => history.endedAt));
-  const sameSeed = flaw.flawed?.seed === flaw.fixed?.seed;
+  const sameSeed = flaw.buggy?.seed === flaw.fixed?.seed;
   return html`<div class="variants">
     ${
       flaw.switches.length === 0
         ? null
         : html`<p>The only difference: ${flaw.about}.</p>
     <${Table} label="Differences between the variants" heads=${['switch', 'buggy', 'fixed']}>
-      ${flaw.switches.map(({ name, flawed, fixed }) => html`<tr><td><code>${name}</code></td><td><code>− ${flawed}</code></td><td><code>+ ${fixed}</code></td></tr>`)}<//>`
+      ${flaw.switches.map(({ name, buggy, fixed }) => html`<tr><td><code>${name}</code></td><td><code>− ${buggy}</code></td><td><code>+ ${fixed}</code></td></tr>`)}<//>`
     }
     <p>${sameSeed ? 'Same seed, same faults. ' : ''}${
       flaw.divergence === undefined

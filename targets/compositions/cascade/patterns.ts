@@ -1,9 +1,10 @@
 /** The `cascade` target: one scenario, run with no safeguards, with each safeguard alone, and with all of them. */
 
 import { crashes } from '#checkers/availability/crashes';
-import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '#harness/core/model/define';
+import { milliseconds, seconds } from '#harness/core/model/define';
 import type { Control, FaultRule, Scenario } from '#harness/core/model/pattern';
 import type { JsonObject, VariantSettings } from '#harness/core/model/types';
+import { defineFlaw, definePattern, defineTarget } from '../../catalogue/define.ts';
 import { askOnce, callCompletion } from '../../mechanisms/parts/clients.ts';
 import { field } from '../../mechanisms/parts/fields.ts';
 import { freshWithoutFaults } from '../checkers/timing.ts';

@@ -2,9 +2,9 @@
 
 import { percent } from '#harness/core/measure/format';
 import { percentile } from '#harness/core/measure/latency';
-import type { Claim } from '#harness/core/model/pattern';
 import type { History, Nanos, Operation } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
+import type { Claim } from '../../catalogue/flaws.ts';
 
 export const isOk = ({ completion }: Operation): boolean => completion.type === 'ok';
 

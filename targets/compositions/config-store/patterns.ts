@@ -6,8 +6,9 @@
 import { crashes } from '#checkers/availability/crashes';
 import { served } from '#checkers/availability/served';
 import { linearizable } from '#checkers/consistency/linearizable';
-import { defineFlaw, definePattern, defineTarget, seconds } from '#harness/core/model/define';
+import { seconds } from '#harness/core/model/define';
 import type { Scenario } from '#harness/core/model/pattern';
+import { defineFlaw, definePattern, defineTarget } from '../../catalogue/define.ts';
 import { field, numberField } from '../../mechanisms/parts/fields.ts';
 import { often, usual, within } from '../../mechanisms/parts/scenario.ts';
 import { holdsUnderFaults } from '../checkers/figures.ts';

@@ -3,10 +3,12 @@
 import { crashes } from '#checkers/availability/crashes';
 import { served } from '#checkers/availability/served';
 import { breaches, type Case } from '#checkers/lib/breaches';
-import { defineFlaw, definePattern, defineTarget, seconds } from '#harness/core/model/define';
-import type { Claim, Scenario } from '#harness/core/model/pattern';
+import { seconds } from '#harness/core/model/define';
+import type { Scenario } from '#harness/core/model/pattern';
 import type { ClientFactory } from '#harness/core/model/target';
 import type { History, Json, Operation } from '#harness/core/model/types';
+import { defineFlaw, definePattern, defineTarget } from '../../catalogue/define.ts';
+import type { Claim } from '../../catalogue/flaws.ts';
 import { askOnce } from '../../mechanisms/parts/clients.ts';
 import { field, numberField } from '../../mechanisms/parts/fields.ts';
 import { usual, within } from '../../mechanisms/parts/scenario.ts';

@@ -5,9 +5,10 @@ import { crashes } from '#checkers/availability/crashes';
 import { breaches } from '#checkers/lib/breaches';
 import { succeeded } from '#harness/core/measure/outcomes';
 import { onlyAsPlanned } from '#harness/core/model/as-planned';
-import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '#harness/core/model/define';
-import type { Claim } from '#harness/core/model/pattern';
+import { milliseconds, seconds } from '#harness/core/model/define';
 import type { History } from '#harness/core/model/types';
+import { defineFlaw, definePattern, defineTarget } from '../../catalogue/define.ts';
+import type { Claim } from '../../catalogue/flaws.ts';
 import { registerClient } from '../../mechanisms/partitioning/client.ts';
 import { numberField } from '../../mechanisms/parts/fields.ts';
 import { usual } from '../../mechanisms/parts/scenario.ts';
@@ -20,8 +21,8 @@ const minSpeedUp = 1.5;
 
 /** Returns the throughput as a multiple of one shard's capacity, or undefined if the run had no generated load. */
 function speedUpOf(history: History): number | undefined {
-  const { load, variant, story } = history.header;
-  if (load === undefined || story !== undefined) return undefined;
+  const { load, variant, script } = history.header;
+  if (load === undefined || script !== undefined) return undefined;
   const done = callsBetween(history, 0).filter((call) => succeeded(call) && (call.returnedAt ?? 0) <= load.duration);
   return (done.length * milliseconds(numberField(variant, 'requestMs', 0))) / load.duration;
 }

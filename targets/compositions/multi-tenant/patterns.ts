@@ -1,10 +1,12 @@
 /** The `multi-tenant` target. Its pattern: one tenant uses up a resource that all tenants share. */
 
 import { crashes } from '#checkers/availability/crashes';
-import { defineFlaw, definePattern, defineTarget, seconds } from '#harness/core/model/define';
-import type { Claim, Scenario } from '#harness/core/model/pattern';
+import { seconds } from '#harness/core/model/define';
+import type { Scenario } from '#harness/core/model/pattern';
 import type { History, Operation } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
+import { defineFlaw, definePattern, defineTarget } from '../../catalogue/define.ts';
+import type { Claim } from '../../catalogue/flaws.ts';
 import { callClient } from '../../mechanisms/parts/clients.ts';
 import { numberField } from '../../mechanisms/parts/fields.ts';
 import { usual, within } from '../../mechanisms/parts/scenario.ts';

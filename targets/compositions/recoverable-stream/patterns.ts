@@ -1,8 +1,9 @@
 /** The `recoverable-stream` target. Its pattern: a checkpoint is corrupted while the processor is down. */
 
 import { crashes } from '#checkers/availability/crashes';
-import { defineFlaw, definePattern, defineTarget, seconds } from '#harness/core/model/define';
+import { seconds } from '#harness/core/model/define';
 import type { FaultRule } from '#harness/core/model/pattern';
+import { defineFlaw, definePattern, defineTarget } from '../../catalogue/define.ts';
 import { usual, within } from '../../mechanisms/parts/scenario.ts';
 import { windows } from '../../mechanisms/stream/checkers/windows.ts';
 import { stream } from '../../mechanisms/stream/patterns.ts';

@@ -7,9 +7,10 @@ import { unlessTooBusy } from '#checkers/availability/busy-machine';
 import { formatDuration } from '#harness/core/measure/format';
 import { increasesOf } from '#harness/core/measure/series';
 import { onlyAsPlanned } from '#harness/core/model/as-planned';
-import { defineFlaw, definePattern, defineTarget, seconds } from '#harness/core/model/define';
-import type { Claim, ShownRuns } from '#harness/core/model/pattern';
+import { seconds } from '#harness/core/model/define';
 import type { History } from '#harness/core/model/types';
+import { defineFlaw, definePattern, defineTarget } from '../../catalogue/define.ts';
+import type { Claim, ShownRuns } from '../../catalogue/flaws.ts';
 import { field, numberField } from '../../mechanisms/parts/fields.ts';
 import { notesOf } from '../../mechanisms/parts/notes.ts';
 import {

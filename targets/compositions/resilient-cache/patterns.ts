@@ -2,9 +2,11 @@
 
 import { crashes } from '#checkers/availability/crashes';
 import { percent } from '#harness/core/measure/format';
-import { defineFlaw, definePattern, defineTarget, seconds } from '#harness/core/model/define';
-import type { Claim, Scenario } from '#harness/core/model/pattern';
+import { seconds } from '#harness/core/model/define';
+import type { Scenario } from '#harness/core/model/pattern';
 import type { History, Operation } from '#harness/core/model/types';
+import { defineFlaw, definePattern, defineTarget } from '../../catalogue/define.ts';
+import type { Claim } from '../../catalogue/flaws.ts';
 import { browser } from '../../mechanisms/cache/client.ts';
 import { field } from '../../mechanisms/parts/fields.ts';
 import { answeredWithin } from '../../mechanisms/parts/recovery.ts';

@@ -5,10 +5,11 @@
 
 import { crashes } from '#checkers/availability/crashes';
 import { percent } from '#harness/core/measure/format';
-import { defineFlaw, definePattern, defineTarget, seconds } from '#harness/core/model/define';
-import type { Claim } from '#harness/core/model/pattern';
+import { seconds } from '#harness/core/model/define';
 import type { ClientFactory } from '#harness/core/model/target';
 import type { Completion, History, Operation } from '#harness/core/model/types';
+import { defineFlaw, definePattern, defineTarget } from '../../catalogue/define.ts';
+import type { Claim } from '../../catalogue/flaws.ts';
 import { registerClient } from '../../mechanisms/partitioning/client.ts';
 import { numberField } from '../../mechanisms/parts/fields.ts';
 import { usual } from '../../mechanisms/parts/scenario.ts';

@@ -3,7 +3,8 @@ import { crashes } from '#checkers/availability/crashes';
 import { goodput } from '#checkers/availability/goodput';
 import { isolation } from '#checkers/traffic/bulkhead';
 import { deadline } from '#checkers/traffic/deadline';
-import type { Scenario, Target } from '#harness/core/model/target';
+import type { Scenario } from '#harness/core/model/target';
+import type { Target } from '../../catalogue/flaws.ts';
 import { bulkhead } from '../../mechanisms/bulkhead/patterns.ts';
 import { cache } from '../../mechanisms/cache/patterns.ts';
 import { circuitBreaker } from '../../mechanisms/circuit-breaker/patterns.ts';
@@ -11,10 +12,10 @@ import { rateLimit } from '../../mechanisms/rate-limit/patterns.ts';
 import { retry } from '../../mechanisms/retry/patterns.ts';
 
 /** The union of a target's flaw names. */
-type FlawOf<T extends Target> = T['patterns'][number]['flaws'][number]['name'];
+type FlawOf<T extends Target> = NonNullable<T['patterns'][number]['flaws']>[number]['name'];
 
 function scenarioOf<T extends Target>(target: T, name: FlawOf<T>): Scenario {
-  const flaw = target.patterns.flatMap(({ flaws }) => flaws).find((candidate) => candidate.name === name);
+  const flaw = target.patterns.flatMap(({ flaws = [] }) => flaws).find((candidate) => candidate.name === name);
   if (flaw === undefined) throw new Error(`${target.name} has no flaw ${name}`);
   return flaw.scenario;
 }

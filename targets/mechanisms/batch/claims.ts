@@ -1,6 +1,6 @@
 /** The specification's claim about batching, measured on a run. */
 import { increasesOf } from '#harness/core/measure/series';
-import type { Claim } from '#harness/core/model/target';
+import type { Claim } from '../../catalogue/flaws.ts';
 
 /** A batch costs the store as much as a single item, so the mean batch size is the throughput gain. */
 export const improvement: Claim = {

@@ -1,10 +1,10 @@
 /** The `batch` target and its failure pattern: one item's failure affects its whole batch. */
 
 import { crashes } from '#checkers/availability/crashes';
-import { defineFlaw, definePattern, defineTarget } from '#harness/core/model/define';
 import type { FaultRule, Scenario } from '#harness/core/model/target';
 import type { Completion, Invocation, Json } from '#harness/core/model/types';
 import { cards } from '#workloads/contracts/batch/cards';
+import { defineFlaw, definePattern, defineTarget } from '../../catalogue/define.ts';
 import { askOnce, listIn } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
 import { readLog } from '../parts/request-log.ts';

@@ -9,7 +9,7 @@ provePatterns(cache, [3, 4]);
 test('`get_with_lock` prevents a stampede only if queries take less than its 0.1 s wait', async () => {
   const { 'cache/stampede-lock-code': quick } = await measureClaims(cache, 'get-with-lock-quick');
   expect(quick?.holds).toBe(true);
-  const { 'cache/stampede-lock-code': slow } = await measureClaims(cache, 'get-with-lock', 'flawed');
+  const { 'cache/stampede-lock-code': slow } = await measureClaims(cache, 'get-with-lock', 'buggy');
   expect(slow?.holds).toBe(false);
   expect(slow?.measured).toMatch(/^with queries of up to 310 ms .* up to \d\d+ concurrent queries for one key/);
 });

@@ -1,6 +1,6 @@
 /** The `cache` target and its patterns: stampedes, stale data, evictions and hot keys. */
 
-import { defineTarget } from '#harness/core/model/define';
+import { defineTarget } from '../../catalogue/define.ts';
 import { field } from '../parts/fields.ts';
 import { cacheNode } from './cache.ts';
 import { expiry } from './checkers/expiry.ts';

@@ -1,22 +1,22 @@
 import { describe, expect, test } from 'vitest';
 import type { Json } from '#harness/core/model/types';
-import { testOf } from '#harness/core/test/test';
 import { runOnce } from '#harness/run/run';
 import { workloads } from '#workloads/index';
+import type { FullRunResult } from '../../catalogue/results.ts';
+import { testOf } from '../../catalogue/tests.ts';
 import { nemeses } from '../../catalogue.ts';
 import { circuitBreaker } from './patterns.ts';
 
 const [pattern] = circuitBreaker.patterns;
 const seeds = [1, 2, 3, 4, 5];
 
-const run = (flaw: (typeof pattern.flaws)[number], flawed: boolean, seed: number) =>
+const run = (flaw: (typeof pattern.flaws)[number], isBuggy: boolean, seed: number): Promise<FullRunResult> =>
   runOnce({
     target: circuitBreaker,
     pattern,
-    test: testOf(flaw, flawed ? 'flawed' : 'fixed'),
-    variant: flawed ? 'flawed' : 'fixed',
+    test: testOf(flaw, isBuggy ? 'buggy' : 'fixed'),
     scenario: flaw.scenario,
-    settings: { ...circuitBreaker.reference, ...flaw.scenario.settings, ...(flawed ? flaw.switches : {}) },
+    settings: { ...circuitBreaker.reference, ...flaw.scenario.settings, ...(isBuggy ? flaw.switches : {}) },
     seed,
     world: 'sim',
     registries: { workloads, nemeses },

@@ -2,17 +2,20 @@
  * End-to-end tests in the simulator: the reference under all faults combined, and each flaw under its own scenario.
  * `pitchpole run` can try many more seeds; these are enough to catch a regression.
  */
+
 import { describe, expect, test } from 'vitest';
 import { availability } from '#checkers/availability/availability';
 import { crashes } from '#checkers/availability/crashes';
 import { splitBrain } from '#checkers/coordination/split-brain';
 import { milliseconds, seconds } from '#harness/core/model/define';
-import type { FaultRule, Flaw, Scenario } from '#harness/core/model/target';
+import type { FaultRule, Scenario } from '#harness/core/model/target';
 import type { History, JsonObject, VariantSettings } from '#harness/core/model/types';
-import { testOf } from '#harness/core/test/test';
 import { runOnce } from '#harness/run/run';
 import { createSimWorld, type SimOptions } from '#harness/worlds/sim/world';
 import { workloads } from '#workloads/index';
+import type { Flaw } from '../../catalogue/flaws.ts';
+import type { FullRunResult } from '../../catalogue/results.ts';
+import { testOf } from '../../catalogue/tests.ts';
 import { nemeses } from '../../catalogue.ts';
 import { racesControl } from './patterns/races.ts';
 import { within } from './patterns/scenario.ts';
@@ -20,7 +23,13 @@ import { consensus } from './patterns.ts';
 
 const registries = { workloads, nemeses };
 
-const run = (scenario: Scenario, seed: number, switches: VariantSettings = {}, sim: SimOptions = {}, flaw?: Flaw) =>
+const run = (
+  scenario: Scenario,
+  seed: number,
+  switches: VariantSettings = {},
+  sim: SimOptions = {},
+  flaw?: Flaw,
+): Promise<FullRunResult> =>
   runOnce({
     target: consensus,
     scenario,

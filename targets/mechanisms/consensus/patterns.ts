@@ -1,6 +1,7 @@
 /** The `consensus` target: five Raft replicas, their clients, and the failure patterns of section M5 (mechanism P5). */
-import { defineTarget } from '#harness/core/model/define';
+
 import type { Json } from '#harness/core/model/types';
+import { defineTarget } from '../../catalogue/define.ts';
 import { workInState } from '../parts/background-work.ts';
 import { consensusInvariants } from './checkers/invariants.ts';
 import { appendClient, registerClient } from './client.ts';

@@ -5,10 +5,11 @@ import { crashes } from '#checkers/availability/crashes';
 import { served } from '#checkers/availability/served';
 import { deadline } from '#checkers/traffic/deadline';
 import { keepsTimeout } from '#checkers/traffic/keeps-timeout';
-import { defineFlaw, definePattern, defineTarget, seconds } from '#harness/core/model/define';
+import { seconds } from '#harness/core/model/define';
 import type { Control, Scenario } from '#harness/core/model/target';
 import type { Completion, Invocation, Json, NodeId, Operation } from '#harness/core/model/types';
 import { cards } from '#workloads/contracts/fan-out/cards';
+import { defineFlaw, definePattern, defineTarget } from '../../catalogue/define.ts';
 import { workInMetric } from '../parts/background-work.ts';
 import { askOnce, listIn } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';
@@ -145,7 +146,6 @@ const partialResults = definePattern({
 const taskDispatch = definePattern({
   ...cards.dispatch,
   worlds: ['sim'],
-  flaws: [],
   controls: [
     {
       name: 'unreliable-workers',

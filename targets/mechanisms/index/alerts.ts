@@ -1,9 +1,9 @@
 /** The alert and the remediation for index corruption. */
 
 import { metricsOf } from '#harness/core/measure/series';
-import { defineSignal } from '#harness/core/model/define';
-import type { Resolution } from '#harness/core/model/target';
 import type { History, Nanos } from '#harness/core/model/types';
+import { defineSignal } from '../../catalogue/define.ts';
+import type { Resolution } from '../../catalogue/flaws.ts';
 
 /** Returns the difference between the numbers of index entries and rows at each observation. */
 function strayEntries(history: History): readonly (readonly [at: Nanos, count: number])[] {

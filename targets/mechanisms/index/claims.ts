@@ -1,8 +1,8 @@
 /** The specification's claims about indexes, measured on a run. */
 import { percent } from '#harness/core/measure/format';
 import { metricsOf } from '#harness/core/measure/series';
-import type { Claim } from '#harness/core/model/target';
 import type { History } from '#harness/core/model/types';
+import type { Claim } from '../../catalogue/flaws.ts';
 import { numberField } from '../parts/fields.ts';
 import { reference } from './indexed-table.ts';
 

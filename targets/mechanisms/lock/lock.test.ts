@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import type { FailurePattern } from '#harness/core/model/target';
 import type { Fault, Json } from '#harness/core/model/types';
-import { inVariant, testsOf } from '#harness/core/test/test';
 import { runOnce } from '#harness/run/run';
 import { scenarioOf, settingsOf } from '#harness/run/run-config';
 import { workloads } from '#workloads/index';
+import type { FailurePattern } from '../../catalogue/flaws.ts';
+import { inVariant, testsOf } from '../../catalogue/tests.ts';
 import { nemeses } from '../../catalogue.ts';
 import { fakeEnvironment } from '../parts/environment.fixture.ts';
 import { lockNode } from './lock.ts';
@@ -15,7 +15,7 @@ const seeds = [1, 2, 3, 4, 5, 6, 7, 8];
 
 const patterns: readonly FailurePattern[] = lock.patterns;
 
-function run(flawName: string, variant: 'flawed' | 'fixed', seed: number) {
+function run(flawName: string, variant: 'buggy' | 'fixed', seed: number) {
   const pattern = patterns.find((candidate) => testsOf(candidate).some(({ name }) => name === flawName));
   const flaw = pattern && testsOf(pattern).find(({ name }) => name === flawName);
   if (pattern === undefined || flaw === undefined) throw new Error(`there is no flaw ${flawName}`);
@@ -26,7 +26,6 @@ function run(flawName: string, variant: 'flawed' | 'fixed', seed: number) {
     target: lock,
     pattern,
     test: inVariant(flaw, variant),
-    variant,
     scenario,
     settings,
     seed,
@@ -35,9 +34,9 @@ function run(flawName: string, variant: 'flawed' | 'fixed', seed: number) {
   });
 }
 
-describe.each(patterns.flatMap(({ flaws }) => flaws))('$name', (flaw) => {
+describe.each(patterns.flatMap(({ flaws = [] }) => flaws))('$name', (flaw) => {
   test.each(seeds)('the buggy variant fails with the expected anomaly on seed %i', async (seed) => {
-    const { valid, anomalies } = await run(flaw.name, 'flawed', seed);
+    const { valid, anomalies } = await run(flaw.name, 'buggy', seed);
     expect(valid).toBe('invalid');
     expect(anomalies).toEqual(flaw.expect);
   });

@@ -8,9 +8,10 @@
 import { crashes } from '#checkers/availability/crashes';
 import { served } from '#checkers/availability/served';
 import { overtaking } from '#checkers/coordination/overtaking';
-import { defineFlaw, definePattern, defineTarget, seconds } from '#harness/core/model/define';
+import { seconds } from '#harness/core/model/define';
 import type { NodeId } from '#harness/core/model/types';
 import { cards } from '#workloads/contracts/lock/cards';
+import { defineFlaw, definePattern, defineTarget } from '../../catalogue/define.ts';
 import { honoured } from './checkers/honoured.ts';
 import { leases } from './checkers/leases.ts';
 import { waiting } from './checkers/waiting.ts';

@@ -3,9 +3,11 @@
 import { backlog } from '#checkers/availability/backlog';
 import { crashes } from '#checkers/availability/crashes';
 import { served } from '#checkers/availability/served';
-import { defineFlaw, definePattern, defineTarget, seconds } from '#harness/core/model/define';
-import type { Claim, FaultRule, Scenario } from '#harness/core/model/target';
+import { seconds } from '#harness/core/model/define';
+import type { FaultRule, Scenario } from '#harness/core/model/target';
 import { cards } from '#workloads/contracts/log/cards';
+import { defineFlaw, definePattern, defineTarget } from '../../catalogue/define.ts';
+import type { Claim } from '../../catalogue/flaws.ts';
 import { kafkaClient } from '../../programs/kafka-client.ts';
 import { textKey } from '../../programs/keys.ts';
 import { crashLoop, slowDisks } from '../parts/restarts/crash-plans.ts';

@@ -1,6 +1,6 @@
 /** Alerts and remediations for the partitioning patterns. */
-import { defineSignal } from '#harness/core/model/define';
-import type { Resolution, Signal } from '#harness/core/model/target';
+import { defineSignal } from '../../catalogue/define.ts';
+import type { Resolution, Signal } from '../../catalogue/flaws.ts';
 import { answeredWithin, changeSettings, healthyAgain } from '../parts/recovery.ts';
 import { above } from '../parts/signals.ts';
 import { hottestOf } from './checkers/bystanders.ts';

@@ -1,6 +1,6 @@
 /** The specification's claims about slot mappings, measured with the parameters that it gives. */
 import { percent } from '#harness/core/measure/format';
-import type { Claim } from '#harness/core/model/target';
+import type { Claim } from '../../catalogue/flaws.ts';
 import { ownersOf } from './ring.ts';
 
 const nodes = (count: number): readonly string[] => Array.from({ length: count }, (_, index) => `s${index + 1}`);

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { testOf } from '#harness/core/test/test';
 import { runOnce } from '#harness/run/run';
 import { runConfigOf } from '#harness/run/run-config';
-import { planResolution, resolvedBy } from '#harness/suite/pairs/resolutions';
+import { planResolution, resolvedBy } from '../../catalogue/pairs/resolutions.ts';
+import { testOf } from '../../catalogue/tests.ts';
 import { nemeses, workloads } from '../../catalogue.ts';
 import { provePatterns } from '../testing/prove-patterns.ts';
 import { mappings } from './claims.ts';
@@ -41,7 +41,7 @@ test('the ring claims of the specification hold, and its ShardMapper claim does 
 
 test('isolating the hot slot speeds up the other keys, which stay slow without it', async () => {
   const pattern = partitioning.patterns[1];
-  const found = { target: partitioning, pattern, test: testOf(pattern.flaws[0], 'flawed') };
+  const found = { target: partitioning, pattern, test: testOf(pattern.flaws?.[0], 'buggy') };
   const config = { ...runConfigOf(found, 'sim'), seed: 1, registries: { workloads, nemeses } };
   const flawed = await runOnce(config);
   const resolved = await runOnce({ ...config, schedule: planResolution(pattern, flawed)?.schedule ?? [] });

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import type { Flaw } from '#harness/core/model/target';
-import { testOf } from '#harness/core/test/test';
+import { shrink } from '#harness/loop/shrink/shrink';
 import { runOnce } from '#harness/run/run';
 import { runConfigOf } from '#harness/run/run-config';
-import { shrink } from '#harness/suite/shrink/shrink';
+import type { Flaw } from '../../catalogue/flaws.ts';
+import { testOf } from '../../catalogue/tests.ts';
 import { nemeses, workloads } from '../../catalogue.ts';
 import { partitioning } from './patterns.ts';
 
@@ -11,7 +11,7 @@ test('shrinking terminates if the run fails at any length', async () => {
   const [, pattern] = partitioning.patterns;
   const flaw = pattern.flaws.find(({ name }) => name === 'one-place-each') as Flaw;
   const options = {
-    ...runConfigOf({ target: partitioning, pattern, test: testOf(flaw, 'flawed') }, 'sim', {}),
+    ...runConfigOf({ target: partitioning, pattern, test: testOf(flaw, 'buggy') }, 'sim', {}),
     registries: { workloads, nemeses },
   };
   const { history } = await runOnce({ ...options, seed: 1 });

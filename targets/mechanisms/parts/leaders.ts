@@ -1,9 +1,10 @@
 /** The split-brain alert, based on the role that each node reports. */
 
 import { formatDuration } from '#harness/core/measure/format';
-import { defineSignal, milliseconds } from '#harness/core/model/define';
-import type { Signal } from '#harness/core/model/target';
+import { milliseconds } from '#harness/core/model/define';
 import type { History, Nanos, Observation } from '#harness/core/model/types';
+import { defineSignal } from '../../catalogue/define.ts';
+import type { Signal } from '../../catalogue/flaws.ts';
 import { numberField } from './fields.ts';
 
 /** Fires if several nodes claim leadership for longer than a deposed leader may need to step down. */

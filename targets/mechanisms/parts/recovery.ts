@@ -1,9 +1,9 @@
 /** Building blocks for resolutions: the operator's action, and recovery criteria stricter than "requests succeed". */
 
 import { recoveredAt } from '#harness/core/measure/series';
-import type { Resolution } from '#harness/core/model/target';
 import type { Completion, Operation, VariantSettings } from '#harness/core/model/types';
 import { defined } from '#harness/core/util/defined';
+import type { Resolution } from '../../catalogue/flaws.ts';
 
 /** Changes the `adjustable` settings of all nodes, or of the nodes with the given role. */
 export const changeSettings = (change: VariantSettings, role?: string): Resolution['act'] => ({

@@ -1,7 +1,7 @@
 /** Alerts on the metrics that nodes export, as a monitoring system would define them. */
 import { percent } from '#harness/core/measure/format';
-import type { Signal } from '#harness/core/model/target';
 import type { History, Nanos, NodeId } from '#harness/core/model/types';
+import type { Signal } from '../../catalogue/flaws.ts';
 
 export interface Threshold {
   readonly metric: string;

@@ -4,9 +4,9 @@
  */
 
 import { crashes } from '#checkers/availability/crashes';
-import { defineFlaw, definePattern, defineSignal, defineTarget } from '#harness/core/model/define';
 import type { NodeId } from '#harness/core/model/types';
 import { cards } from '#workloads/contracts/proxy/cards';
+import { defineFlaw, definePattern, defineSignal, defineTarget } from '../../catalogue/define.ts';
 import { workInMetric } from '../parts/background-work.ts';
 import { askOnce, callCompletion } from '../parts/clients.ts';
 import { above, rateAbove, ratioAbove } from '../parts/signals.ts';

@@ -27,7 +27,7 @@ test('a simulated run does not confirm the detection time', async () => {
 });
 
 test("the specification's nginx limit ejects every backend", async () => {
-  const { 'proxy/nginx-max-fails': claim } = await measureClaims(proxy, 'max-fails', 'flawed');
+  const { 'proxy/nginx-max-fails': claim } = await measureClaims(proxy, 'max-fails', 'buggy');
   expect(claim?.holds).toBe(false);
   expect(claim?.measured).toMatch(/failed 20% of their requests for 1\.\d+ s, .* 100% of all requests failed$/);
 });

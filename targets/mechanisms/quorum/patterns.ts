@@ -2,7 +2,7 @@
  * The `quorum` target: five nodes that each store every key, their clients, and the failure patterns of M6 (mechanism
  * P6).
  */
-import { defineTarget } from '#harness/core/model/define';
+import { defineTarget } from '../../catalogue/define.ts';
 import { workInMetric } from '../parts/background-work.ts';
 import { field } from '../parts/fields.ts';
 import { registerClient, setClient } from './client.ts';

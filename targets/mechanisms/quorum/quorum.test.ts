@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { testOf } from '#harness/core/test/test';
 import { runOnce } from '#harness/run/run';
 import { runConfigOf } from '#harness/run/run-config';
 import { presets } from '#nemeses/presets';
+import { testOf } from '../../catalogue/tests.ts';
 import { nemeses, workloads } from '../../catalogue.ts';
 import { provePatterns } from '../testing/prove-patterns.ts';
 import { quorum } from './patterns.ts';

@@ -3,9 +3,10 @@
 import { crashes } from '#checkers/availability/crashes';
 import { served } from '#checkers/availability/served';
 import { splitBrain } from '#checkers/coordination/split-brain';
-import { defineFlaw, definePattern, defineTarget, seconds } from '#harness/core/model/define';
+import { seconds } from '#harness/core/model/define';
 import type { FaultPlan, FaultRule, Scenario } from '#harness/core/model/target';
 import type { NodeId } from '#harness/core/model/types';
+import { defineFlaw, definePattern, defineTarget } from '../../catalogue/define.ts';
 import { needsServers } from '../lock/checkers/needs.ts';
 import { numberField } from '../parts/fields.ts';
 import { often, usual, within } from '../parts/scenario.ts';

@@ -1,5 +1,5 @@
 /** The `replication` target: a primary with replicas, their clients, and the failure patterns of M2 (mechanism P2). */
-import { defineTarget } from '#harness/core/model/define';
+import { defineTarget } from '../../catalogue/define.ts';
 import { workInState } from '../parts/background-work.ts';
 import { field, numberField } from '../parts/fields.ts';
 import { appendClient, registerClient } from './client.ts';

@@ -1,7 +1,7 @@
 import { assert, expect, test } from 'vitest';
-import { testsOf } from '#harness/core/test/test';
 import { runOnce } from '#harness/run/run';
 import { runConfigOf } from '#harness/run/run-config';
+import { testsOf } from '../../catalogue/tests.ts';
 import { nemeses, workloads } from '../../catalogue.ts';
 import { provePatterns } from '../testing/prove-patterns.ts';
 import { replication } from './patterns.ts';

@@ -3,10 +3,11 @@
 import { unlessTooBusy } from '#checkers/availability/busy-machine';
 import { crashes } from '#checkers/availability/crashes';
 import { deadline } from '#checkers/traffic/deadline';
-import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '#harness/core/model/define';
+import { milliseconds, seconds } from '#harness/core/model/define';
 import type { FaultRule, Scenario } from '#harness/core/model/target';
 import type { JsonObject } from '#harness/core/model/types';
 import { cards } from '#workloads/contracts/shadow/cards';
+import { defineFlaw, definePattern, defineTarget } from '../../catalogue/define.ts';
 import { workInMetric } from '../parts/background-work.ts';
 import { askOnce } from '../parts/clients.ts';
 import { field } from '../parts/fields.ts';

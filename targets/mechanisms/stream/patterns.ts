@@ -3,9 +3,10 @@
 import { backlog } from '#checkers/availability/backlog';
 import { crashes } from '#checkers/availability/crashes';
 import { served } from '#checkers/availability/served';
-import { defineFlaw, definePattern, defineTarget, seconds } from '#harness/core/model/define';
+import { seconds } from '#harness/core/model/define';
 import type { FaultPlan, Scenario } from '#harness/core/model/target';
 import { cards } from '#workloads/contracts/stream/cards';
+import { defineFlaw, definePattern, defineTarget } from '../../catalogue/define.ts';
 import { workInState } from '../parts/background-work.ts';
 import { askOnce, listIn } from '../parts/clients.ts';
 import { crashLoop, killThenPower, slowDisks } from '../parts/restarts/crash-plans.ts';

@@ -1,10 +1,10 @@
 /** Measures a pattern's claims in one run of a flaw or control. */
 
-import type { Target } from '#harness/core/model/target';
 import type { WorldKind } from '#harness/core/model/types';
-import { inVariant, testsOf } from '#harness/core/test/test';
 import { runOnce } from '#harness/run/run';
-import { runConfigOf, type VariantName } from '#harness/run/run-config';
+import { runConfigOf } from '#harness/run/run-config';
+import type { Target } from '../../catalogue/flaws.ts';
+import { inVariant, testsOf, type VariantName } from '../../catalogue/tests.ts';
 import { nemeses, workloads } from '../../catalogue.ts';
 
 type Measured = Readonly<Record<string, { readonly measured: string; readonly holds: boolean } | undefined>>;
@@ -29,7 +29,7 @@ export async function measureClaims(
   return Object.fromEntries(
     (found.pattern.claims ?? []).map(({ id, measure }) => [
       id,
-      measure({ [variant]: { ...history, header: { ...history.header, world } } }),
+      measure({ [variant === 'buggy' ? 'flawed' : 'fixed']: { ...history, header: { ...history.header, world } } }),
     ]),
   );
 }

@@ -3,9 +3,10 @@ import { crashes } from '#checkers/availability/crashes';
 import { defineService } from '#harness/assembly/define-service';
 import { seconds } from '#harness/core/model/define';
 import type { ServiceProgram } from '#harness/core/model/stack/service-program';
-import type { FailurePattern, Scenario, Target } from '#harness/core/model/target';
+import type { Scenario } from '#harness/core/model/target';
 import type { VariantSettings } from '#harness/core/model/types';
 import { defined } from '#harness/core/util/defined';
+import type { FailurePattern, Target } from '../../catalogue/flaws.ts';
 import { atomicFile } from '../workloads/atomic-file.ts';
 import { commands } from '../workloads/commands.ts';
 import { jobQueue } from '../workloads/job-queue.ts';
@@ -48,7 +49,6 @@ export function targetOf(adapter: Adapter): Target {
     title: `${adapter.name} under faults`,
     card: { section: `https://www.npmjs.com/package/${adapter.name}`, symptoms: `This must hold: ${guarantee}` },
     worlds: ['sim'],
-    flaws: [],
     controls: [{ name: adapter.workload, about: `${adapter.name} ${version}, or the version of --set`, scenario }],
   };
   return {

@@ -1,6 +1,7 @@
 /** The `cassandra` target: tunable consistency, last-write-wins, and the limits of both. */
 
-import { defineTarget, seconds } from '#harness/core/model/define';
+import { seconds } from '#harness/core/model/define';
+import { defineTarget } from '../../catalogue/define.ts';
 import { killAll } from '../parts/crashes.ts';
 import { realSystem, staleValue, weakness } from '../parts/define.ts';
 import { allOfRole, between, isolating, lightLoad, underMixedFaults } from '../parts/scenarios.ts';

@@ -1,5 +1,5 @@
 /** The `consul` target: registers in Consul's key-value store. */
-import { defineTarget } from '#harness/core/model/define';
+import { defineTarget } from '../../catalogue/define.ts';
 import { realSystem, reportedLeader } from '../parts/define.ts';
 import { raftPatterns } from '../parts/raft.ts';
 import { allOfRole } from '../parts/scenarios.ts';

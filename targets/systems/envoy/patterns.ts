@@ -1,6 +1,7 @@
 /** The `envoy` target: retries, retry limits, health checks and the panic threshold. */
 
-import { defineTarget, seconds } from '#harness/core/model/define';
+import { seconds } from '#harness/core/model/define';
+import { defineTarget } from '../../catalogue/define.ts';
 import { degrade } from '../parts/backend.ts';
 import { attemptLimit, duringFaults, errorRateLimit } from '../parts/checkers.ts';
 import { weakness } from '../parts/define.ts';

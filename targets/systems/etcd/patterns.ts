@@ -5,8 +5,9 @@
 
 import { availability } from '#checkers/availability/availability';
 import { splitBrain } from '#checkers/coordination/split-brain';
-import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '#harness/core/model/define';
+import { milliseconds, seconds } from '#harness/core/model/define';
 import type { Control, FaultRule, Scenario } from '#harness/core/model/target';
+import { defineFlaw, definePattern, defineTarget } from '../../catalogue/define.ts';
 import { killAll } from '../parts/crashes.ts';
 import { allOfRole } from '../parts/scenarios.ts';
 import { expiredLock, lockReference } from '../parts/versioned.ts';
@@ -133,7 +134,6 @@ const splitBrainPattern = definePattern({
       'Run an odd number of members, keep the default linearizable reads, and treat a timed-out write as possibly applied.',
   },
   worlds: ['docker'],
-  flaws: [],
   controls: [registerRun, setRun, transactionRun, killAll({ times: 10, rate: 200 })],
 });
 

@@ -1,6 +1,8 @@
 /** The `evcache` target: the EVCache client, which writes to one memcached per zone and reads from one of them. */
-import { defineTarget, seconds } from '#harness/core/model/define';
+
+import { seconds } from '#harness/core/model/define';
 import type { System } from '#harness/core/model/target';
+import { defineTarget } from '../../catalogue/define.ts';
 import { javaSource } from '../java-source.ts';
 import { image as memcached, server } from '../memcached/cluster.ts';
 import { realSystem, weakness } from '../parts/define.ts';

@@ -1,7 +1,9 @@
 /** The `flink` target: a Kafka broker, a JobManager and TaskManagers. Faults target the TaskManagers. */
-import { defineTarget, seconds } from '#harness/core/model/define';
+
+import { seconds } from '#harness/core/model/define';
 import type { ImageRecipe, System } from '#harness/core/model/target';
 import type { NodeId } from '#harness/core/model/types';
+import { defineTarget } from '../../catalogue/define.ts';
 import { system as kafka } from '../kafka/cluster.ts';
 import { realSystem, weakness } from '../parts/define.ts';
 import { httpClient, request, servicePort, serviceReady } from '../parts/http.ts';

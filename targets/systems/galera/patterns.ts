@@ -1,6 +1,7 @@
 /** The `galera` target: multi-primary MariaDB with certification-based replication. */
-import { defineTarget } from '#harness/core/model/define';
+
 import type { System } from '#harness/core/model/target';
+import { defineTarget } from '../../catalogue/define.ts';
 import { image, mariadb, mariadbd, withoutSnapshotIsolation } from '../mariadb/patterns.ts';
 import { family, folder, lostUpdate, port, replicasConverge, servers } from '../mysql/family.ts';
 import { staleValue, weakness } from '../parts/define.ts';

@@ -1,6 +1,6 @@
 /** The `haproxy` target: health-checked backends and the `retry-on` policy. */
 
-import { defineTarget } from '#harness/core/model/define';
+import { defineTarget } from '../../catalogue/define.ts';
 import { servicePort } from '../parts/http.ts';
 import { proxy, proxyPatterns, proxySystem } from '../parts/proxy.ts';
 import { script, writeFile } from '../parts/shell.ts';

@@ -1,5 +1,7 @@
 /** The `hbase` target: registers in a table with two regions. Faults target the region servers. */
-import { defineTarget, seconds } from '#harness/core/model/define';
+
+import { seconds } from '#harness/core/model/define';
+import { defineTarget } from '../../catalogue/define.ts';
 import { realSystem, staleValue, weakness } from '../parts/define.ts';
 import { httpClient, request } from '../parts/http.ts';
 import { between, lightLoad, rolesInOrder, underMixedFaults } from '../parts/scenarios.ts';

@@ -1,5 +1,7 @@
 /** The `hystrix` target: one command per backend, each with a circuit breaker and a thread pool. */
-import { defineTarget, seconds } from '#harness/core/model/define';
+
+import { seconds } from '#harness/core/model/define';
+import { defineTarget } from '../../catalogue/define.ts';
 import { javaSource } from '../java-source.ts';
 import { degrade } from '../parts/backend.ts';
 import { weakness } from '../parts/define.ts';

@@ -4,9 +4,10 @@
  */
 
 import { availability } from '#checkers/availability/availability';
-import { defineFlaw, definePattern, defineTarget, seconds } from '#harness/core/model/define';
+import { seconds } from '#harness/core/model/define';
 import type { FaultRule, Scenario } from '#harness/core/model/target';
 import type { JsonObject, VariantSettings } from '#harness/core/model/types';
+import { defineFlaw, definePattern, defineTarget } from '../../catalogue/define.ts';
 import { killAll } from '../parts/crashes.ts';
 import { installOf } from '../parts/library.ts';
 import { allOfRole, clockJumps, faultsInTurn } from '../parts/scenarios.ts';
@@ -270,7 +271,6 @@ const consistency = definePattern({
       'Use three replicas, `acks=all`, `min.insync.replicas=2`, idempotent producers and `read_committed`, and disable unclean elections.',
   },
   worlds: ['docker'],
-  flaws: [],
   controls: [
     {
       name: 'log',

@@ -1,7 +1,8 @@
 /** The `mariadb` target: a primary and replicas with GTID replication. */
-import { defineTarget } from '#harness/core/model/define';
+
 import type { ImageRecipe, System } from '#harness/core/model/target';
 import type { VariantSettings } from '#harness/core/model/types';
+import { defineTarget } from '../../catalogue/define.ts';
 import {
   family,
   folder,

@@ -1,5 +1,7 @@
 /** The `memcached` target: servers behind twemproxy, which shards keys by consistent hashing, and a database. */
-import { defineTarget, seconds } from '#harness/core/model/define';
+
+import { seconds } from '#harness/core/model/define';
+import { defineTarget } from '../../catalogue/define.ts';
 import { realSystem, weakness } from '../parts/define.ts';
 import { between, isolating, lightLoad, rolesInOrder, underMixedFaults } from '../parts/scenarios.ts';
 import { cacheAsideClient } from './client.ts';

@@ -2,8 +2,9 @@
  * The `mosquitto` target: clients publish to a broker with QoS 1, and a subscriber on another node records the messages
  * it receives. Faults target the subscriber.
  */
-import { defineTarget } from '#harness/core/model/define';
+
 import type { System } from '#harness/core/model/target';
+import { defineTarget } from '../../catalogue/define.ts';
 import { clientsOf } from '../parts/actions.ts';
 import { backend } from '../parts/backend.ts';
 import { realSystem, weakness } from '../parts/define.ts';

@@ -1,8 +1,9 @@
 /** Shared by MySQL, MariaDB and Galera. */
 
 import { seconds } from '#harness/core/model/define';
-import type { FailurePattern, System } from '#harness/core/model/target';
+import type { System } from '#harness/core/model/target';
 import type { NodeId, VariantSettings } from '#harness/core/model/types';
+import type { FailurePattern } from '../../catalogue/flaws.ts';
 import { killAll } from '../parts/crashes.ts';
 import { realSystem, weakness } from '../parts/define.ts';
 import { installOf } from '../parts/library.ts';

@@ -1,5 +1,5 @@
 /** The `mysql` target: a primary and replicas with GTID replication. */
-import { defineTarget } from '#harness/core/model/define';
+import { defineTarget } from '../../catalogue/define.ts';
 import { configuration } from './configuration/index.ts';
 import { family, lostUpdate, replicasConverge } from './family.ts';
 import { system } from './server.ts';

@@ -3,8 +3,9 @@
  * `sync_interval`.
  */
 
-import { defineTarget, seconds } from '#harness/core/model/define';
+import { seconds } from '#harness/core/model/define';
 import type { System } from '#harness/core/model/target';
+import { defineTarget } from '../../catalogue/define.ts';
 import { killAll } from '../parts/crashes.ts';
 import { realSystem, reportedLeader, weakness } from '../parts/define.ts';
 import { installOf } from '../parts/library.ts';

@@ -1,6 +1,6 @@
 /** The `nginx` target: an upstream group and the `proxy_next_upstream` policy. */
 
-import { defineTarget } from '#harness/core/model/define';
+import { defineTarget } from '../../catalogue/define.ts';
 import { fromConda } from '../parts/conda.ts';
 import { servicePort } from '../parts/http.ts';
 import { proxy, proxyPatterns, proxySystem } from '../parts/proxy.ts';

@@ -1,6 +1,7 @@
 /** Shared helpers for defining systems and their patterns. */
-import type { Control, DocumentCard, FailurePattern, Flaw, Scenario } from '#harness/core/model/target';
+import type { Control, DocumentCard, Scenario } from '#harness/core/model/target';
 import type { Json, VariantSettings } from '#harness/core/model/types';
+import type { FailurePattern, Flaw } from '../../catalogue/flaws.ts';
 
 export const realSystem = { kind: 'system', worlds: ['docker'] } as const;
 

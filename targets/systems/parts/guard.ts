@@ -1,7 +1,8 @@
 /** Shared by the JVM circuit breaker libraries: a small service that calls two backends through the library. */
 import { seconds } from '#harness/core/model/define';
-import type { FailurePattern, System } from '#harness/core/model/target';
+import type { System } from '#harness/core/model/target';
 import type { History, JsonObject, Operation } from '#harness/core/model/types';
+import type { FailurePattern } from '../../catalogue/flaws.ts';
 import { javaSource } from '../java-source.ts';
 import { Refusal } from './actions.ts';
 import { callerAndBackends, withBackends } from './backend.ts';

@@ -1,5 +1,7 @@
 /** Shared by all proxies: three backends that count how often each request is executed. */
-import type { FailurePattern, System } from '#harness/core/model/target';
+
+import type { System } from '#harness/core/model/target';
+import type { FailurePattern } from '../../catalogue/flaws.ts';
 import { callerAndBackends, degrade, effectsAt, withBackends } from './backend.ts';
 import { realSystem, weakness } from './define.ts';
 import { httpClient, request } from './http.ts';

@@ -1,7 +1,7 @@
 /** The patterns shared by Raft-based stores that can serve reads from a member's local state. */
 
 import { seconds } from '#harness/core/model/define';
-import type { FailurePattern } from '#harness/core/model/target';
+import type { FailurePattern } from '../../catalogue/flaws.ts';
 import { killAll } from './crashes.ts';
 import { staleValue, weakness } from './define.ts';
 import { between, lightLoad, underMixedFaults } from './scenarios.ts';

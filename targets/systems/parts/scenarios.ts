@@ -1,8 +1,9 @@
 /** Roles, loads and faults shared by the patterns of several systems. */
 import { availability } from '#checkers/availability/availability';
 import { seconds } from '#harness/core/model/define';
-import type { Control, DocumentCard, FailurePattern, FaultRule, Scenario, Target } from '#harness/core/model/target';
+import type { Control, DocumentCard, FaultRule, Scenario } from '#harness/core/model/target';
 import type { JsonObject, Nanos } from '#harness/core/model/types';
+import type { FailurePattern, Target } from '../../catalogue/flaws.ts';
 
 /** Implements `Target.roles` for a cluster in which all nodes have the same role. */
 export const allOfRole =
@@ -82,7 +83,6 @@ export function underMixedFaults(
       prevention,
     },
     worlds: ['docker'],
-    flaws: [],
     controls: [{ name: scenario.workload, about: invariant, scenario }, ...controls],
   };
 }

@@ -1,7 +1,7 @@
 /** Registers and lock-protected lists, for any store that can make a write conditional on the version it read. */
 import { seconds } from '#harness/core/model/define';
-import type { FailurePattern } from '#harness/core/model/target';
 import type { Json } from '#harness/core/model/types';
+import type { FailurePattern } from '../../catalogue/flaws.ts';
 import { type Actions, casAction, pauseClient, Refusal } from './actions.ts';
 import { weakness } from './define.ts';
 import { lightLoad } from './scenarios.ts';

@@ -1,8 +1,9 @@
 /** The `patroni` target: PostgreSQL with automatic failover, coordinated by etcd. It uses the `postgres` clients. */
 
 import { availability } from '#checkers/availability/availability';
-import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '#harness/core/model/define';
+import { milliseconds, seconds } from '#harness/core/model/define';
 import type { Scenario } from '#harness/core/model/target';
+import { defineFlaw, definePattern, defineTarget } from '../../catalogue/define.ts';
 import { killAll } from '../parts/crashes.ts';
 import { installOf } from '../parts/library.ts';
 import { allOfRole } from '../parts/scenarios.ts';
@@ -67,7 +68,6 @@ const consistency = definePattern({
       'Keep `synchronous_mode` and `synchronous_mode_strict` on, and treat a commit that times out as possibly applied.',
   },
   worlds: ['docker'],
-  flaws: [],
   controls: [
     {
       name: 'set',

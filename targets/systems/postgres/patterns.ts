@@ -4,8 +4,9 @@
  */
 
 import { availability } from '#checkers/availability/availability';
-import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '#harness/core/model/define';
+import { milliseconds, seconds } from '#harness/core/model/define';
 import type { Scenario } from '#harness/core/model/target';
+import { defineFlaw, definePattern, defineTarget } from '../../catalogue/define.ts';
 import { killAll } from '../parts/crashes.ts';
 import { installOf } from '../parts/library.ts';
 import { allOfRole, clockJumps, faultsInTurn } from '../parts/scenarios.ts';
@@ -195,7 +196,6 @@ const consistency = definePattern({
     prevention: 'Keep `fsync = on`, read from the primary, and treat a commit that times out as possibly applied.',
   },
   worlds: ['docker'],
-  flaws: [],
   controls: [
     {
       name: 'register',

@@ -1,7 +1,8 @@
 /** The `rabbitmq` target: one mirrored or quorum queue across all nodes. It is declared on `n1`, its initial leader. */
 
-import { defineTarget, seconds } from '#harness/core/model/define';
+import { seconds } from '#harness/core/model/define';
 import type { System } from '#harness/core/model/target';
+import { defineTarget } from '../../catalogue/define.ts';
 import { killAll } from '../parts/crashes.ts';
 import { realSystem, weakness } from '../parts/define.ts';
 import { installOf, withTimeout } from '../parts/library.ts';

@@ -4,8 +4,9 @@
  */
 
 import { availability } from '#checkers/availability/availability';
-import { defineFlaw, definePattern, defineTarget, milliseconds, seconds } from '#harness/core/model/define';
+import { milliseconds, seconds } from '#harness/core/model/define';
 import type { FaultRule, Scenario } from '#harness/core/model/target';
+import { defineFlaw, definePattern, defineTarget } from '../../catalogue/define.ts';
 import { killAll } from '../parts/crashes.ts';
 import { installOf } from '../parts/library.ts';
 import { allOfRole, clockJumps, faultsInTurn } from '../parts/scenarios.ts';
@@ -232,7 +233,6 @@ const consistency = definePattern({
       'Enable the append-only file on all servers, and treat a write that too few replicas confirmed as indeterminate.',
   },
   worlds: ['docker'],
-  flaws: [],
   controls: [
     {
       name: 'set',

@@ -1,7 +1,8 @@
 /** The `resilience4j` target: one circuit breaker per backend, or a rate limiter. */
 
 import { admission, limitedError } from '#checkers/traffic/admission';
-import { defineTarget, seconds } from '#harness/core/model/define';
+import { seconds } from '#harness/core/model/define';
+import { defineTarget } from '../../catalogue/define.ts';
 import { javaSource } from '../java-source.ts';
 import { degrade } from '../parts/backend.ts';
 import { weakness } from '../parts/define.ts';

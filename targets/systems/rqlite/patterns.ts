@@ -1,6 +1,7 @@
 /** The `rqlite` target: registers in a SQLite table that is replicated with Raft. */
-import { defineTarget } from '#harness/core/model/define';
+
 import type { Json } from '#harness/core/model/types';
+import { defineTarget } from '../../catalogue/define.ts';
 import { casAction } from '../parts/actions.ts';
 import { realSystem, reportedLeader } from '../parts/define.ts';
 import { httpClient, request } from '../parts/http.ts';

@@ -2,8 +2,10 @@
  * The `serf` target: gossip-based membership. `add` sets a tag on one member, and `read` returns the tags of all
  * members that a node considers alive. The sets therefore converge only if every member rejoins and its tags propagate.
  */
-import { defineTarget, seconds } from '#harness/core/model/define';
+
+import { seconds } from '#harness/core/model/define';
 import type { System } from '#harness/core/model/target';
+import { defineTarget } from '../../catalogue/define.ts';
 import { realSystem, weakness } from '../parts/define.ts';
 import { httpClient, request, servicePort } from '../parts/http.ts';
 import { allOfRole, between, isolating, lightLoad, underMixedFaults } from '../parts/scenarios.ts';

@@ -1,6 +1,7 @@
 /** The `sharded-mysql` target: independent MySQL servers behind a small custom router. */
-import { defineTarget } from '#harness/core/model/define';
+
 import type { ImageRecipe, System } from '#harness/core/model/target';
+import { defineTarget } from '../../catalogue/define.ts';
 import { mysql } from '../mysql/patterns.ts';
 import { realSystem, weakness } from '../parts/define.ts';
 import { httpClient, registerService, request, servicePort, serviceReady } from '../parts/http.ts';

@@ -2,7 +2,7 @@
 import { configure } from '#harness/configuration/configure';
 import type { ConfigRequest } from '#harness/configuration/files';
 import type { Configuration } from '#harness/core/model/configuration';
-import type { Target } from '#harness/core/model/target';
+import type { Target } from '../../catalogue/flaws.ts';
 import { folderWith } from './run-configuration.ts';
 
 /** The first file is the one that the user names. */

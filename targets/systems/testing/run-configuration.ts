@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { runCli } from '#cli/testing/run-cli';
-import type { SuiteResult } from '#harness/core/model/finding';
+import type { SuiteResult } from '../../catalogue/results.ts';
 
 /** A folder with a copy of `examples/configurations/<system>` and the given files. It is removed after the test. */
 export function folderWith(files: Readonly<Record<string, string | Uint8Array>>, system?: string): string {

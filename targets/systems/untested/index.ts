@@ -1,7 +1,9 @@
 /** Systems that are available only as public images. The definitions follow their manuals and have never been run. */
-import { defineTarget } from '#harness/core/model/define';
-import type { FailurePattern, System } from '#harness/core/model/target';
+
+import type { System } from '#harness/core/model/target';
 import type { Json } from '#harness/core/model/types';
+import { defineTarget } from '../../catalogue/define.ts';
+import type { FailurePattern } from '../../catalogue/flaws.ts';
 import { casAction } from '../parts/actions.ts';
 import { realSystem } from '../parts/define.ts';
 import { httpClient, request } from '../parts/http.ts';

@@ -1,5 +1,7 @@
 /** The `varnish` target: registers that are written at the origin and read through the cache. */
-import { defineTarget, seconds } from '#harness/core/model/define';
+
+import { seconds } from '#harness/core/model/define';
+import { defineTarget } from '../../catalogue/define.ts';
 import { callerAndBackends, withBackends } from '../parts/backend.ts';
 import { realSystem, weakness } from '../parts/define.ts';
 import { httpClient, request, servicePort } from '../parts/http.ts';

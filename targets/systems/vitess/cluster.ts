@@ -1,7 +1,8 @@
 /** Starts a keyspace with two shards. Each tablet shares its container with its MySQL server, so a fault reaches both. */
-import type { System, SystemContainer, Target } from '#harness/core/model/target';
+import type { System, SystemContainer } from '#harness/core/model/target';
 import type { NodeId, VariantSettings } from '#harness/core/model/types';
 import { HarnessError } from '#harness/core/util/errors';
+import type { Target } from '../../catalogue/flaws.ts';
 import { queryOnce, tables } from '../mysql/client.ts';
 import { fromTemplate, script, untilResolved } from '../parts/shell.ts';
 import { conda, dataRoot, image, mysqlOptions, mysqlPort, unprivileged } from './image.ts';

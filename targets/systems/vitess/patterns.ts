@@ -1,6 +1,8 @@
 /** The `vitess` target: failovers, a live reshard and transactions across shards, in the scenarios of the contracts. */
-import { defineTarget, seconds } from '#harness/core/model/define';
-import type { FailurePattern } from '#harness/core/model/target';
+
+import { seconds } from '#harness/core/model/define';
+import { defineTarget } from '../../catalogue/define.ts';
+import type { FailurePattern } from '../../catalogue/flaws.ts';
 import { family } from '../mysql/family.ts';
 import { killAll } from '../parts/crashes.ts';
 import { weakness } from '../parts/define.ts';
@@ -83,7 +85,6 @@ const reshard: FailurePattern = {
     prevention: 'Repeat a `SwitchTraffic` that failed, and keep the old shard until the new ones are verified.',
   },
   worlds: ['docker'],
-  flaws: [],
   controls: splits.map(({ control }) => control),
 };
 
@@ -100,7 +101,6 @@ const restartDuringSwitch: FailurePattern = {
     prevention: 'Plan no restart of a source tablet during `SwitchTraffic`.',
   },
   worlds: ['docker'],
-  flaws: [],
   controls: [sourceCrashes.control],
 };
 
@@ -126,7 +126,6 @@ const specificationExample: FailurePattern = {
     prevention: 'Take both from the documentation of that version.',
   },
   worlds: ['docker'],
-  flaws: [],
   controls: [example.control],
   claims,
 };

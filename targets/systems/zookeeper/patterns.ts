@@ -1,7 +1,8 @@
 /** The `zookeeper` target: an ensemble with linearizable writes and local reads. */
 
-import { defineTarget, seconds } from '#harness/core/model/define';
+import { seconds } from '#harness/core/model/define';
 import type { System } from '#harness/core/model/target';
+import { defineTarget } from '../../catalogue/define.ts';
 import { killAll } from '../parts/crashes.ts';
 import { realSystem, reportedLeader, staleValue, weakness } from '../parts/define.ts';
 import { java, jdk } from '../parts/jvm.ts';

@@ -1,5 +1,5 @@
 /** The `zuul` target: Zuul 2 with one route to a fixed list of backends. */
-import { defineTarget } from '#harness/core/model/define';
+import { defineTarget } from '../../catalogue/define.ts';
 import { javaSource } from '../java-source.ts';
 import { servicePort } from '../parts/http.ts';
 import { java, jvmImage } from '../parts/jvm.ts';

@@ -1,5 +1,5 @@
 import { defineService, nemeses, type RunConfig, runOnce, type Scenario, type Service } from '#api/index';
-import { kindOfPattern } from '#harness/core/test/test';
+import { kindOfPattern } from '#targets/catalogue/tests';
 
 /** One short run of a service's first load test in the simulator. */
 export function simulate(service: Omit<Service, 'name'>, config: Partial<RunConfig> = {}) {

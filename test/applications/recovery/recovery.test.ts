@@ -4,13 +4,14 @@ import { atLeastOnce, httpClient, index, type ServiceInput } from '#api/index';
 import { defineService } from '#api/wrappers';
 import { whyInconclusive } from '#harness/core/model/finding';
 import type { Target } from '#harness/core/model/target';
-import { testsOf } from '#harness/core/test/test';
-import { originOf, replay } from '#harness/run/replay';
+import { violationOf } from '#harness/loop/results/runs';
+import { shrink } from '#harness/loop/shrink/shrink';
+import { replay } from '#harness/run/replay';
 import { runOnce } from '#harness/run/run';
 import { runConfigOf } from '#harness/run/run-config';
-import { violationOf } from '#harness/suite/results/runs';
-import { shrink } from '#harness/suite/shrink/shrink';
 import { combine } from '#targets/built-ins';
+import { originOf } from '#targets/catalogue/find-test';
+import { testsOf } from '#targets/catalogue/tests';
 import { problemsIn } from '../../contracts/simulated.ts';
 
 const entry = new URL('./store.mjs', import.meta.url);

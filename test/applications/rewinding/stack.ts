@@ -98,7 +98,7 @@ export async function startStack(
   });
   const variant = { ...target.reference, observesChanges: true };
   const recorder = createRecorder({
-    pitchpole: 1,
+    pitchpole: 2,
     target: target.name,
     world: 'docker',
     seed: 1,

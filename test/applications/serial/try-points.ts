@@ -1,10 +1,11 @@
 import { nemeses } from '#api/index';
-import type { FailurePattern, Target } from '#harness/core/model/target';
+import type { Target } from '#harness/core/model/target';
 import type { WorldKind } from '#harness/core/model/types';
 import type { ExploreOptions } from '#harness/core/test/points';
-import { type Test, testsOf } from '#harness/core/test/test';
 import { runOnce } from '#harness/run/run';
 import { runConfigOf } from '#harness/run/run-config';
+import type { FailurePattern } from '#targets/catalogue/flaws';
+import { type Test, testsOf } from '#targets/catalogue/tests';
 
 /** The first run of a service's test of points, such as `races`, with the anomalies and doubts of all of its runs. */
 export async function tryPoints(

@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import type { SuiteResult } from '#harness/core/codec/stored';
+import type { SuiteResult } from '#targets/catalogue/results';
 import { provideImages } from '../../examples/images.ts';
 import { root, run } from '../../testing/program.ts';
 
@@ -20,7 +20,7 @@ export async function runPolls(flags: readonly string[], variables: Record<strin
     const { code, out, err } = await run(['run', ...flags, '--json', '--', 'node', 'suite.mjs'], folder, environment);
     if (out === '') throw new Error(err);
     const result: SuiteResult = JSON.parse(out);
-    const verdicts = result.findings.flatMap(({ flaws }) => flaws[0]?.fixed?.verdicts ?? []);
+    const verdicts = result.findings.flatMap(({ tests }) => tests[0]?.shown?.verdicts ?? []);
     const anomalies = verdicts.flatMap((verdict) => verdict.anomalies);
     return { code, out, err, anomalies, stored: textsIn(join(folder, '.pitchpole')) };
   } finally {

@@ -5,11 +5,11 @@ import { lstatSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { readSuite } from '#harness/histories/store';
 import { kernelBuild } from '#harness/worlds/sim/linux/link/addon';
 import { lacksLinux } from '#harness/worlds/sim/linux/testing/cases';
 import { findCompiler } from '#harness/worlds/sim/native/compile';
 import { hasGdb } from '#harness/worlds/sim/native/gdb';
+import { readSuite } from '#targets/catalogue/read-suite';
 import { type Ended, run, type Started, start } from '../../testing/program.ts';
 
 /** Longer than the 15 bytes that Linux keeps of a thread's name. */
@@ -38,7 +38,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const temporary = join(folder, 'tmp');
 const variables = { PITCHPOLE_OFFLINE: '1', PITCHPOLE_EMPTY_ROOT: 'pitchpole-test/absent', TMPDIR: temporary };
-const history = 'results/kv-none.none.fixed.0x00000001.jsonl';
+const history = 'results/kv-none.none.run.0x00000001.jsonl';
 const read = (...path: string[]): string => readFileSync(join(folder, ...path), 'utf8');
 const pitchpole = (...words: string[]): Promise<Ended> => run(words, folder, variables);
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { readSuite } from '#harness/histories/store';
+import { readSuite } from '#targets/catalogue/read-suite';
 import { freePort } from '../../applications/suites/polls.ts';
 import { provideImages } from '../../examples/images.ts';
 import { root } from '../../testing/program.ts';

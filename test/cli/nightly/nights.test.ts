@@ -6,8 +6,8 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { runCli } from '#cli/testing/run-cli';
 import { tinyConfig } from '#cli/testing/tiny-config';
 import { comparedWithNights } from '#controller/results/nights';
-import { readSuite } from '#harness/histories/store';
 import { fixtureSuite } from '#reports/fixtures';
+import { readSuite } from '#targets/catalogue/read-suite';
 import { restoreRun } from '../../compatibility/records.ts';
 import { root } from '../../testing/program.ts';
 import { type Morning, onGithub, onGitlab, type Variables } from './pipeline.ts';
@@ -157,7 +157,7 @@ test('a damaged shard counts as missing, and a lost history costs no verdict', a
   configure(1);
   for (const index of [1, 2]) await cli(`run --seed 1 --seeds 2 --shard ${index}/2 --results shards/${index}`);
   writeFileSync(join(scratch, 'shards/2/result.json'), '{');
-  rmSync(join(scratch, 'shards/1/twice-none.none.fixed.jsonl'));
+  rmSync(join(scratch, 'shards/1/twice-none.none.run.jsonl'));
   expect(await cli('merge shards')).toMatchObject({
     code: 1,
     out: expect.stringMatching(/shard 2\/2 is missing\n2 FAIL, 3 INCONCLUSIVE/),

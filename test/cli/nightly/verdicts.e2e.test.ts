@@ -133,7 +133,7 @@ test('a failure is explained once, and merge keeps its shrunk run and what a sha
     missing: ['shard 1/2 did not test good'],
     findings: [
       { outcome: 'INCONCLUSIVE' },
-      { flaws: [{ fixedConvicted: [1, 2], shrunk: { run: { valid: 'invalid' } } }] },
+      { tests: [{ failedSeeds: [1, 2], shrunk: { run: { valid: 'invalid' } } }] },
     ],
   });
 });

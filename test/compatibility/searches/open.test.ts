@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { runCli } from '#cli/testing/run-cli';
 import { readHistory } from '#harness/histories/history-file';
-import { readSuite } from '#harness/histories/store';
+import { readSuite } from '#targets/catalogue/read-suite';
 import { restoreRun } from '../records.ts';
 import { restoreSearch, storedRun, storedSearches } from './stored.ts';
 

@@ -3,9 +3,9 @@
  * `synced` passes and `unsynced` fails.
  */
 import { join } from 'node:path';
-import type { RunResult } from '#harness/core/model/finding';
-import { mapRuns } from '#harness/core/test/map-runs';
-import { readSuite } from '#harness/histories/store';
+import { mapRuns } from '#targets/catalogue/map-runs';
+import { readSuite } from '#targets/catalogue/read-suite';
+import type { RunResult } from '#targets/catalogue/results';
 import { restoreRun } from '../records.ts';
 
 export interface StoredSearch {

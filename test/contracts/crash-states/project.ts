@@ -32,7 +32,7 @@ export function useStore() {
     const ended = await pitchpole(['run', 'db/crash-states', '--results', results, ...flags], variables);
     const file = join(results, 'result.json');
     const suite: SuiteResult | undefined = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
-    const shown = suite?.findings[0]?.flaws[0]?.fixed;
+    const shown = suite?.findings[0]?.tests[0]?.shown;
     const anomalies = shown?.verdicts.flatMap((verdict) => verdict.anomalies) ?? [];
     return { ...ended, results, anomalies, history: join(results, shown?.file ?? '') };
   }

@@ -30,7 +30,7 @@ export function useTracedPerl(program: string): () => TracedStore {
     const run = { seed: 1, variant: {} };
     const recorder = createRecorder({
       ...run,
-      pitchpole: 1,
+      pitchpole: 2,
       target: 'writer',
       world: 'docker',
       nodes: ['n1'],

@@ -1,12 +1,13 @@
 /** A driver for `server.mjs`, and a service that uses it. */
 import { connect, type Socket } from 'node:net';
 import { type Contract, type ContractCall, defineService, type LogOptions, log } from '#api/index';
-import type { FailurePattern, Target } from '#harness/core/model/target';
+import type { Target } from '#harness/core/model/target';
 import type { Round } from '#harness/core/search/round';
-import { type Test, testsOf } from '#harness/core/test/test';
 import { type FullRunResult, type RunConfig, runOnce } from '#harness/run/run';
 import { runConfigOf } from '#harness/run/run-config';
 import { combine } from '#targets/built-ins';
+import type { FailurePattern } from '#targets/catalogue/flaws';
+import { type Test, testsOf } from '#targets/catalogue/tests';
 import type { Move } from '#workloads/search/moves';
 
 /** Connects again if its connection has broken. */

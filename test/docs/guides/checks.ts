@@ -27,7 +27,7 @@ export interface Check {
 
 const passes = (test: string) => ({ shows: new RegExp(`${test} +PASS \\(no violation\\)`) });
 const newest = (file: string): string => `$(ls -t .pitchpole/runs/*/${file} | head -1)`;
-const originalOfShrunk = `$(ls $(dirname ${newest('*.shrunk.*.jsonl')})/*.fixed.*.jsonl | head -1)`;
+const originalOfShrunk = `$(ls $(dirname ${newest('*.shrunk.*.jsonl')})/*.run.*.jsonl | head -1)`;
 const runWith = (file: string): string => `$(basename $(dirname ${newest(file)}))`;
 const nodeFor = (workload: string): string =>
   `printf '#!/bin/sh\\nexec python3 %s/examples/process/node.py ${workload}\\n' "$PWD" > node && chmod +x node`;
@@ -41,7 +41,7 @@ const interrupted = {
 const debugged = {
   in: 'examples/shop',
   exit: 1,
-  fill: newest('shop-actions-none.*.fixed*.jsonl'),
+  fill: newest('shop-actions-none.*.run*.jsonl'),
   meanwhile: {
     at: /ws:\/\/127\.0\.0\.1:9229\/[\w-]+(?=,)/,
     async act(url) {
@@ -256,9 +256,9 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     { command: 'npx pitchpole stability retry', shows: /buggy variant: goodput did not recover in [1-9]/ },
     { command: 'npx pitchpole shrink consensus/split-brain', shows: /split-brain in \d+ of \d+ operations/ },
     {
-      command: 'npx pitchpole replay .pitchpole/runs/<id>/consensus-unsynced-log.unsynced-ack.flawed.jsonl -w docker',
+      command: 'npx pitchpole replay .pitchpole/runs/<id>/consensus-unsynced-log.unsynced-ack.buggy.jsonl -w docker',
       before: 'npx pitchpole run consensus/unsynced-log --seed 11 --seeds 1',
-      fill: runWith('consensus-unsynced-log.unsynced-ack.flawed.jsonl'),
+      fill: runWith('consensus-unsynced-log.unsynced-ack.buggy.jsonl'),
       shows: /invalid: lost-write.*same as in the original run: power.*PASS \(reproduced\)/s,
     },
   ],

@@ -18,7 +18,7 @@ test('doctor builds the base image from the registry, and passes', async () => {
 });
 
 test.each([
-  ['flawed', 'PASS (reproduced)'],
+  ['buggy', 'PASS (reproduced)'],
   ['fixed', 'PASS (no violation)'],
 ])('the %s variant of a split brain gives %s', async (variant, outcome) => {
   const { stdout } = await shell(`npx pitchpole replay consensus/split-brain -w docker --seed 1 --variant ${variant}`);

@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import type { SuiteResult } from '#harness/core/model/finding';
-import { readSuite } from '#harness/histories/store';
+import { readSuite } from '#targets/catalogue/read-suite';
+import type { SuiteResult } from '#targets/catalogue/results';
 import { withoutSearch } from '../../cli/nightly/pipeline.ts';
 import { root } from '../../testing/program.ts';
 import { type Kubectl, startCluster } from './kubernetes/cluster.ts';

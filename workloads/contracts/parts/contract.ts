@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { nothing } from '#harness/core/generators/generators';
 import { milliseconds, seconds } from '#harness/core/model/define';
-import type { ClientFactory, FailurePattern, Workload } from '#harness/core/model/target';
+import type { ClientFactory, Pattern, Workload } from '#harness/core/model/target';
 import { defined } from '#harness/core/util/defined';
 import { type ContainedProgram, definitionOf } from '#harness/service/client-program/definition';
 import type { Contract, ContractTests } from '#harness/service/contracts/contract';
@@ -161,9 +161,9 @@ function testsOf<Promises extends object>(
     return name;
   };
   const promiseHashes = hashesOf(given.promises);
-  const patternOf = (pattern: PatternDefinition<Promises>): FailurePattern => {
+  const patternOf = (pattern: PatternDefinition<Promises>): Pattern => {
     const { id, title, card } = pattern;
-    const common = { id: id.slice(mechanism.length + 1), title, card, worlds: service.worlds, flaws: [] };
+    const common = { id: id.slice(mechanism.length + 1), title, card, worlds: service.worlds };
     if ('notCheckable' in pattern) {
       return { ...common, contract: { mechanism, symptoms: [], skipped: [], notCheckable: pattern.notCheckable } };
     }

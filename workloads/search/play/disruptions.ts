@@ -1,6 +1,7 @@
 /** The faults that the steps of a round have left in place. */
 
 import type { NodeId } from '#harness/core/model/types';
+import { assert } from '#harness/core/util/errors';
 
 export interface Disruption {
   /** An `outage` takes its nodes away. Under a fault of `links`, they still take part. `own` is one of the contract's faults. */
@@ -25,6 +26,7 @@ export class Disruptions {
   readonly #heals = new Map<Disruption, Promise<void>>();
 
   add(disruption: Disruption): void {
+    assert(!this.#heals.has(disruption), 'a fault that was healed does not begin again');
     this.#all.add(disruption);
   }
 
@@ -59,6 +61,7 @@ export class Disruptions {
   }
 
   #heal(disruption: Disruption, earlier: readonly Promise<void>[]): Promise<void> {
+    assert(this.#all.has(disruption) || this.#heals.has(disruption), 'only a fault of this round is healed');
     const perform = async (): Promise<void> => {
       await Promise.all(earlier);
       await disruption.heal();

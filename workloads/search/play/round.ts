@@ -5,6 +5,7 @@ import { milliseconds } from '#harness/core/model/define';
 import type { Nanos } from '#harness/core/model/types';
 import { type Round, type RoundStep, stepNote } from '#harness/core/search/round';
 import { defined } from '#harness/core/util/defined';
+import { assert } from '#harness/core/util/errors';
 import { createRandom } from '#harness/core/util/random';
 import { definitionOf } from '../moves.ts';
 import { Disruptions } from './disruptions.ts';
@@ -68,6 +69,7 @@ async function playStep(round: RoundState, step: RoundStep): Promise<boolean> {
     firing === undefined ? search.now() - round.lastMoveAt : milliseconds(delayMs),
   );
   const nodes = nodesWith(round, role, firing?.node, random.split('role'));
+  assert(new Set(nodes).size === nodes.length, 'a role names each node once');
   let isMade = false;
   function tell(clause: string, hook?: string): void {
     search.note(stepNote, { text: `${isMade ? 'Then' : opening} ${clause}.`, ...defined({ hook }) });

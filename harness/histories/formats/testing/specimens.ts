@@ -141,7 +141,7 @@ const dbcopSessions = [
 const ours = [
   {
     t: 'header',
-    pitchpole: 1,
+    pitchpole: 2,
     target: 'somewhere',
     world: 'sim',
     seed: 1,
@@ -153,7 +153,7 @@ const ours = [
     schedule: [],
   },
   { t: 'invoke', index: 0, process: 0, node: 'n1', action: 'write', input: 1, at: 5 },
-  { t: 'strike', id: 0, nemesis: 'kill', options: {}, nodes: ['n1'], what: 'n1', from: 6, struck: [] },
+  { t: 'fault', id: 0, nemesis: 'kill', options: {}, nodes: ['n1'], what: 'n1', from: 6, struck: [] },
   { t: 'return', index: 0, at: 9, completion: { type: 'ok', output: null } },
   { t: 'invoke', index: 1, process: 1, node: 'n1', action: 'read', input: null, at: 12 },
   { t: 'return', index: 1, at: 13, completion: { type: 'ok', output: 1 } },

@@ -31,7 +31,7 @@ const patienceMs = 20_000;
 export async function createToyWorld(nodes: number, options: DockerOptions = {}): Promise<ToyWorld> {
   const roles = toy.roles(nodes);
   const header: HistoryHeader = {
-    pitchpole: 1,
+    pitchpole: 2,
     target: toy.name,
     world: 'docker',
     seed: 1,

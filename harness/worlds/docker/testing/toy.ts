@@ -2,10 +2,11 @@
  * A toy node for the container tests. It keeps a counter on disk, greets its peers, and exercises its `Environment` on
  * request.
  */
-import { defineTarget } from '#harness/core/model/define';
+
 import type { Environment, NodeFactory } from '#harness/core/model/node';
 import type { Target } from '#harness/core/model/target';
 import type { Json, NodeId } from '#harness/core/model/types';
+import { defineTarget } from '#targets/catalogue/define';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();

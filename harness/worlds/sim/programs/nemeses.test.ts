@@ -2,9 +2,9 @@
 import { expect, it } from 'vitest';
 import { seconds } from '#harness/core/model/define';
 import type { Fault, JsonObject } from '#harness/core/model/types';
-import { notebook, workloads } from '#harness/run/notebook.fixture';
 import { answering, quiet, run } from '#harness/run/run.fixture';
 import { nemeses } from '#nemeses/index';
+import { notebook, workloads } from '#targets/catalogue/notebook.fixture';
 import { toyDeployment, toyRoles } from './testing/toy-system.ts';
 import { createProgramWorld } from './world.ts';
 

@@ -2,8 +2,8 @@
 
 import { parseDocument } from 'yaml';
 import { formatDuration } from '#harness/core/measure/format';
-import type { Claim } from '#harness/core/model/pattern';
 import type { History } from '#harness/core/model/types';
+import type { Claim } from '#targets/catalogue/flaws';
 import { notesOf } from '#targets/mechanisms/parts/notes';
 import { levelsAsWritten } from '../template.ts';
 

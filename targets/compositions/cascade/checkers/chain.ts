@@ -41,7 +41,7 @@ export function stopsAt(last: FailureState): Checker {
 function checkChain(history: History, last: FailureState): Verdict {
   const times = timesOf(history);
   // Hotspots need load, and a shrunk run has almost none.
-  if (times.PartitionFailure === undefined || history.header.story !== undefined)
+  if (times.PartitionFailure === undefined || history.header.script !== undefined)
     return abstained(name, 'the run had no network split under load');
   if (history.header.changed?.duration !== undefined)
     return abstained(name, "skipped: the cascade and its recovery need the scenario's own duration");

@@ -1,8 +1,8 @@
 /** The transitions and notes of the cascade diagram, measured on the run without safeguards. */
 
 import { percent } from '#harness/core/measure/format';
-import type { Claim } from '#harness/core/model/pattern';
 import type { History } from '#harness/core/model/types';
+import type { Claim } from '#targets/catalogue/flaws';
 import { callsBetween, isOk, shareOf } from '../../checkers/figures.ts';
 import { orderOfRecovery } from '../checkers/chain.ts';
 import { formatTime, isRejectedByBreaker, type StateName, type Times, timesOf } from '../checkers/states.ts';

@@ -3,7 +3,8 @@
 import { crashes } from '#checkers/availability/crashes';
 import { needlessRejections } from '#checkers/traffic/needless-rejections';
 import { onlyAsPlanned } from '#harness/core/model/as-planned';
-import { definePattern, seconds } from '#harness/core/model/define';
+import { seconds } from '#harness/core/model/define';
+import { definePattern } from '#targets/catalogue/define';
 import { cards } from '#workloads/contracts/batch/cards';
 import { within } from '../../parts/scenario.ts';
 import { degradedRepeatedly } from '../../parts/slow-motion.ts';
@@ -15,7 +16,6 @@ const bufferItems = 12;
 export const itemDelivery = definePattern({
   ...cards.delivery,
   worlds: ['sim'],
-  flaws: [],
   controls: [
     {
       name: 'unreliable-store',

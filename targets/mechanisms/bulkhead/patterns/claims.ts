@@ -2,8 +2,8 @@
 
 import { percentile } from '#harness/core/measure/latency';
 import { readSettings } from '#harness/core/model/settings';
-import type { Claim, Resolution, Signal } from '#harness/core/model/target';
 import type { History, Operation } from '#harness/core/model/types';
+import type { Claim, Resolution, Signal } from '#targets/catalogue/flaws';
 import { field, numberField } from '../../parts/fields.ts';
 import { changeSettings, healthyAgain } from '../../parts/recovery.ts';
 import { reference } from '../bulkhead.ts';

@@ -1,8 +1,8 @@
 /** The specification's recommended resolutions and claims for caches. */
 import { percent } from '#harness/core/measure/format';
 import { percentile } from '#harness/core/measure/latency';
-import type { Claim, Resolution } from '#harness/core/model/target';
 import type { History, JsonObject, Nanos } from '#harness/core/model/types';
+import type { Claim, Resolution } from '#targets/catalogue/flaws';
 import { field, numberField } from '../../parts/fields.ts';
 import { answeredWithin, changeSettings, healthyAgain } from '../../parts/recovery.ts';
 import { loadsOf, readersOf, tierOf } from '../history.ts';

@@ -2,7 +2,8 @@
 
 import { unlessTooBusy } from '#checkers/availability/busy-machine';
 import { onlyAsPlanned } from '#harness/core/model/as-planned';
-import { defineFlaw, definePattern, seconds } from '#harness/core/model/define';
+import { seconds } from '#harness/core/model/define';
+import { defineFlaw, definePattern } from '#targets/catalogue/define';
 import { cards } from '#workloads/contracts/cache/cards';
 import { ratioAbove } from '../../parts/signals.ts';
 import { hitRate } from '../checkers/hit-rate.ts';

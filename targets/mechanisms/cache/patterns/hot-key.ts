@@ -3,7 +3,7 @@
 import { unlessTooBusy } from '#checkers/availability/busy-machine';
 import { crashes } from '#checkers/availability/crashes';
 import { deadline } from '#checkers/traffic/deadline';
-import { defineFlaw, definePattern } from '#harness/core/model/define';
+import { defineFlaw, definePattern } from '#targets/catalogue/define';
 import { cards } from '#workloads/contracts/cache/cards';
 import { above } from '../../parts/signals.ts';
 import { nearCache } from './claims.ts';

@@ -1,6 +1,7 @@
 import { staleness } from '#checkers/consistency/staleness';
 import { onlyAsPlanned } from '#harness/core/model/as-planned';
-import { defineFlaw, definePattern, seconds } from '#harness/core/model/define';
+import { seconds } from '#harness/core/model/define';
+import { defineFlaw, definePattern } from '#targets/catalogue/define';
 import { cards } from '#workloads/contracts/cache/cards';
 import { often, within } from '../../parts/scenario.ts';
 import { above } from '../../parts/signals.ts';

@@ -3,7 +3,7 @@
 import { unlessTooBusy } from '#checkers/availability/busy-machine';
 import { okShare } from '#checkers/availability/ok-share';
 import { onlyAsPlanned } from '#harness/core/model/as-planned';
-import { defineFlaw, definePattern, defineSignal } from '#harness/core/model/define';
+import { defineFlaw, definePattern, defineSignal } from '#targets/catalogue/define';
 import { cards } from '#workloads/contracts/cache/cards';
 import { above } from '../../parts/signals.ts';
 import { hitRate } from '../checkers/hit-rate.ts';

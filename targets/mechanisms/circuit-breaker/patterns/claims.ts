@@ -1,6 +1,6 @@
 /** The specification's claims about the circuit breaker. */
 import { percentile } from '#harness/core/measure/latency';
-import type { Claim } from '#harness/core/model/target';
+import type { Claim } from '#targets/catalogue/flaws';
 import { numberField } from '../../parts/fields.ts';
 
 export const answersAtOnce: Claim = {

@@ -5,8 +5,9 @@
  * responses as failures reports a high failure rate itself.
  */
 import { formatDuration, percent } from '#harness/core/measure/format';
-import { defineSignal, milliseconds } from '#harness/core/model/define';
+import { milliseconds } from '#harness/core/model/define';
 import type { History, Json, Nanos, NodeId, Observation } from '#harness/core/model/types';
+import { defineSignal } from '#targets/catalogue/define';
 import { field, numberField } from '../../parts/fields.ts';
 import type { Settings } from '../settings.ts';
 import { expectedSettings } from './calls-index.ts';

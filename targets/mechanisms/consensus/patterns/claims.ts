@@ -2,8 +2,8 @@
 
 import { electionTimes } from '#checkers/coordination/election-storm';
 import { percentile } from '#harness/core/measure/latency';
-import type { Claim, Resolution } from '#harness/core/model/target';
 import type { NodeId } from '#harness/core/model/types';
+import type { Claim, Resolution } from '#targets/catalogue/flaws';
 import { changeSettings } from '../../parts/recovery.ts';
 import { logLimit } from './log-growth.ts';
 

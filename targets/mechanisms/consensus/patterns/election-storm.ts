@@ -2,7 +2,8 @@
 
 import { electionStorm } from '#checkers/coordination/election-storm';
 import { onlyAsPlanned } from '#harness/core/model/as-planned';
-import { defineFlaw, definePattern, seconds } from '#harness/core/model/define';
+import { seconds } from '#harness/core/model/define';
+import { defineFlaw, definePattern } from '#targets/catalogue/define';
 import { cards } from '#workloads/contracts/consensus/cards';
 import { longerTimeouts, templateTimeouts } from './claims.ts';
 import { common, commonInDocker, dockerTimeouts, within } from './scenario.ts';

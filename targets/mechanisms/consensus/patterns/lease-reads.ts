@@ -1,8 +1,9 @@
 /** Flaws of `consensus/split-brain` in which a leader keeps serving lease reads after it has been replaced. */
 import { crashes } from '#checkers/availability/crashes';
 import { invariants } from '#checkers/coordination/invariants';
-import { defineFlaw, milliseconds, seconds } from '#harness/core/model/define';
+import { milliseconds, seconds } from '#harness/core/model/define';
 import type { Control, FaultPlan } from '#harness/core/model/target';
+import { defineFlaw } from '#targets/catalogue/define';
 import { often } from '../../parts/scenario.ts';
 import { common, commonInDocker, dockerTimeouts, within } from './scenario.ts';
 import { staleLease } from './signals.ts';

@@ -1,8 +1,9 @@
 /** `consensus/log-compaction`: logs that are never compacted, and incomplete snapshots. */
 
 import { onlyAsPlanned } from '#harness/core/model/as-planned';
-import { defineFlaw, definePattern, milliseconds, seconds } from '#harness/core/model/define';
+import { milliseconds, seconds } from '#harness/core/model/define';
 import type { FaultPlan } from '#harness/core/model/target';
+import { defineFlaw, definePattern } from '#targets/catalogue/define';
 import { cards } from '#workloads/contracts/consensus/cards';
 import { often } from '../../parts/scenario.ts';
 import { moreSnapshots } from './claims.ts';

@@ -1,4 +1,5 @@
-import { defineFlaw, definePattern, seconds } from '#harness/core/model/define';
+import { seconds } from '#harness/core/model/define';
+import { defineFlaw, definePattern } from '#targets/catalogue/define';
 import { cards } from '#workloads/contracts/consensus/cards';
 import { availabilityControls } from './availability.ts';
 import { common, commonInDocker, dockerTimeouts, lost, within } from './scenario.ts';

@@ -3,9 +3,10 @@
  * node events), never client results.
  */
 import { formatDuration } from '#harness/core/measure/format';
-import { defineSignal, milliseconds } from '#harness/core/model/define';
-import type { Signal } from '#harness/core/model/target';
+import { milliseconds } from '#harness/core/model/define';
 import type { History, Json, Nanos, NodeId, Observation } from '#harness/core/model/types';
+import { defineSignal } from '#targets/catalogue/define';
+import type { Signal } from '#targets/catalogue/flaws';
 import { roundsOf, multipleLeaders as twoLeaders } from '../../parts/leaders.ts';
 import { logLimit } from './log-growth.ts';
 

@@ -1,7 +1,8 @@
 /** `consensus/split-brain`: bugs that let two leaders act at once. */
 
-import { defineFlaw, definePattern, seconds } from '#harness/core/model/define';
+import { seconds } from '#harness/core/model/define';
 import type { FaultRule } from '#harness/core/model/target';
+import { defineFlaw, definePattern } from '#targets/catalogue/define';
 import { cards } from '#workloads/contracts/consensus/cards';
 import { decisionLatency, healing } from './claims.ts';
 import { leaseControl, leaseFlaws } from './lease-reads.ts';

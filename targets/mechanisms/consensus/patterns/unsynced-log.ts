@@ -1,5 +1,6 @@
-import { defineFlaw, definePattern, seconds } from '#harness/core/model/define';
+import { seconds } from '#harness/core/model/define';
 import type { FaultPlan } from '#harness/core/model/target';
+import { defineFlaw, definePattern } from '#targets/catalogue/define';
 import { cards } from '#workloads/contracts/consensus/cards';
 import { often } from '../../parts/scenario.ts';
 import { common, commonInDocker, dockerTimeouts, lost, within } from './scenario.ts';

@@ -1,7 +1,8 @@
 /** Requests that outlive their lease or their client. The faults are timed to the millisecond, so it needs the simulator. */
 import { fault } from '#harness/core/faults/fault-plan';
-import { definePattern, milliseconds, seconds } from '#harness/core/model/define';
+import { milliseconds, seconds } from '#harness/core/model/define';
 import type { FaultRule } from '#harness/core/model/target';
+import { definePattern } from '#targets/catalogue/define';
 import { cards } from '#workloads/contracts/lock/cards';
 import { within } from '../../parts/scenario.ts';
 import { redeliveries, scenario } from './scenarios.ts';
@@ -24,7 +25,6 @@ const slowSync = {
 export const staleRequests = definePattern({
   ...cards.staleRequests,
   worlds: ['sim'],
-  flaws: [],
   controls: [
     {
       name: 'lost-grants',

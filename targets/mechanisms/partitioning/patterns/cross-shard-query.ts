@@ -2,8 +2,9 @@
 import { unlessTooBusy } from '#checkers/availability/busy-machine';
 import { crashes } from '#checkers/availability/crashes';
 import { onlyAsPlanned } from '#harness/core/model/as-planned';
-import { defineFlaw, definePattern, seconds } from '#harness/core/model/define';
+import { seconds } from '#harness/core/model/define';
 import type { Scenario } from '#harness/core/model/target';
+import { defineFlaw, definePattern } from '#targets/catalogue/define';
 import { cards } from '#workloads/contracts/partitioning/cards';
 import { often, usual } from '../../parts/scenario.ts';
 import { colocatedByMs, colocateKeys, queryLimitMs, scatterGather } from '../alerts.ts';

@@ -3,8 +3,8 @@
 import { formatDuration, percent } from '#harness/core/measure/format';
 import { percentile } from '#harness/core/measure/latency';
 import { recoveredAt } from '#harness/core/measure/series';
-import type { Claim, Resolution } from '#harness/core/model/target';
 import type { History, JsonObject, Nanos, NodeId } from '#harness/core/model/types';
+import type { Claim, Resolution } from '#targets/catalogue/flaws';
 import { field, numberField } from '../../parts/fields.ts';
 import { changeSettings } from '../../parts/recovery.ts';
 

@@ -2,8 +2,9 @@
 import { unlessTooBusy } from '#checkers/availability/busy-machine';
 import { masking } from '#checkers/availability/masking';
 import { onlyAsPlanned } from '#harness/core/model/as-planned';
-import { defineFlaw, definePattern, defineSignal, seconds } from '#harness/core/model/define';
+import { seconds } from '#harness/core/model/define';
 import type { FaultRule } from '#harness/core/model/target';
+import { defineFlaw, definePattern, defineSignal } from '#targets/catalogue/define';
 import { cards } from '#workloads/contracts/proxy/cards';
 import { within } from '../../parts/scenario.ts';
 import { ratioAbove } from '../../parts/signals.ts';

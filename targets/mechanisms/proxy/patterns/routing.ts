@@ -3,9 +3,10 @@ import { crashes } from '#checkers/availability/crashes';
 import { deadline } from '#checkers/traffic/deadline';
 import { needlessRejections } from '#checkers/traffic/needless-rejections';
 import { onlyAsPlanned } from '#harness/core/model/as-planned';
-import { definePattern, seconds } from '#harness/core/model/define';
+import { seconds } from '#harness/core/model/define';
 import type { Control, FaultRule, Scenario } from '#harness/core/model/target';
 import type { VariantSettings } from '#harness/core/model/types';
+import { definePattern } from '#targets/catalogue/define';
 import { cards } from '#workloads/contracts/proxy/cards';
 import { within } from '../../parts/scenario.ts';
 import { degradedRepeatedly } from '../../parts/slow-motion.ts';
@@ -71,7 +72,6 @@ const routedBy = (name: string, about: string, settings: VariantSettings): Contr
 export const routingRules = definePattern({
   ...cards.routingRules,
   worlds: ['sim'],
-  flaws: [],
   controls: [
     routedBy('least-busy', 'each call goes to the least busy of the healthy backends', {}),
     routedBy('in-turn', 'calls go to the backends in turn, except those that are ejected for failed requests', {

@@ -1,5 +1,7 @@
 /** `quorum/insufficient-replicas`: a write reaches too few replicas for the next read to find it. */
-import { defineFlaw, definePattern, seconds } from '#harness/core/model/define';
+
+import { seconds } from '#harness/core/model/define';
+import { defineFlaw, definePattern } from '#targets/catalogue/define';
 import { cards } from '#workloads/contracts/quorum/cards';
 import { often } from '../../parts/scenario.ts';
 import { bareQuorums } from './bare-quorums.ts';

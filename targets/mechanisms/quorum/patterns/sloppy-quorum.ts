@@ -1,7 +1,8 @@
 /** `quorum/sloppy-quorum`: nodes that hold a hint count towards the quorum as if they were replicas. */
-import { defineFlaw, definePattern } from '#harness/core/model/define';
-import type { Claim } from '#harness/core/model/target';
+
 import type { History } from '#harness/core/model/types';
+import { defineFlaw, definePattern } from '#targets/catalogue/define';
+import type { Claim } from '#targets/catalogue/flaws';
 import { cards } from '#workloads/contracts/quorum/cards';
 import { often, within } from '../../parts/scenario.ts';
 import { registers } from './scenario.ts';

@@ -1,6 +1,6 @@
 /** The specification's recommended resolution and claim for rate limiting. */
 import { percent } from '#harness/core/measure/format';
-import type { Claim, Resolution } from '#harness/core/model/target';
+import type { Claim, Resolution } from '#targets/catalogue/flaws';
 import { healthyAgain } from '../../parts/recovery.ts';
 
 const isBursty = (user: string | undefined): boolean => user === 'eager';

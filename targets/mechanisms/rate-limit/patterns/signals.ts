@@ -1,7 +1,7 @@
 /** Alerts based on the limiters' per-user counters. */
 import { formatDuration } from '#harness/core/measure/format';
-import type { Signal } from '#harness/core/model/target';
 import type { History, Json, Nanos, NodeId } from '#harness/core/model/types';
+import type { Signal } from '#targets/catalogue/flaws';
 import { field, numberField } from '../../parts/fields.ts';
 import { limiters, reference } from '../rate-limit.ts';
 

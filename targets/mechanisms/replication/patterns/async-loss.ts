@@ -3,9 +3,11 @@
 import { crashes } from '#checkers/availability/crashes';
 import { served } from '#checkers/availability/served';
 import { percentile } from '#harness/core/measure/latency';
-import { defineFlaw, definePattern, seconds } from '#harness/core/model/define';
-import type { Claim, Scenario } from '#harness/core/model/target';
+import { seconds } from '#harness/core/model/define';
+import type { Scenario } from '#harness/core/model/target';
 import type { History } from '#harness/core/model/types';
+import { defineFlaw, definePattern } from '#targets/catalogue/define';
+import type { Claim } from '#targets/catalogue/flaws';
 import { cards } from '#workloads/contracts/replication/cards';
 import { often, within } from '../../parts/scenario.ts';
 import { reference } from '../settings.ts';

@@ -1,7 +1,9 @@
 /** `replication/lag-spike`: replicas that serve reads while they are lagging. */
 import { crashes } from '#checkers/availability/crashes';
-import { defineFlaw, definePattern, defineSignal, milliseconds, seconds } from '#harness/core/model/define';
-import type { Control, Resolution } from '#harness/core/model/target';
+import { milliseconds, seconds } from '#harness/core/model/define';
+import type { Control } from '#harness/core/model/target';
+import { defineFlaw, definePattern, defineSignal } from '#targets/catalogue/define';
+import type { Resolution } from '#targets/catalogue/flaws';
 import { cards } from '#workloads/contracts/replication/cards';
 import { often, within } from '../../parts/scenario.ts';
 import { needsReplicas } from '../checkers/needs.ts';

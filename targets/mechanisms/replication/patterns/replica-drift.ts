@@ -1,7 +1,10 @@
 /** `replication/replica-drift`: replicas whose tables differ although they have applied the same log. */
-import { defineFlaw, definePattern, defineSignal, seconds } from '#harness/core/model/define';
-import type { Resolution, Scenario } from '#harness/core/model/target';
+
+import { seconds } from '#harness/core/model/define';
+import type { Scenario } from '#harness/core/model/target';
 import type { History, Nanos, NodeId } from '#harness/core/model/types';
+import { defineFlaw, definePattern, defineSignal } from '#targets/catalogue/define';
+import type { Resolution } from '#targets/catalogue/flaws';
 import { cards } from '#workloads/contracts/replication/cards';
 import { field, numberField } from '../../parts/fields.ts';
 import { roundsOf } from '../../parts/leaders.ts';

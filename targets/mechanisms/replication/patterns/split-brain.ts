@@ -1,6 +1,8 @@
 /** `replication/split-brain`: two nodes accept writes, and one node's writes are lost when the partition heals. */
-import { defineFlaw, definePattern } from '#harness/core/model/define';
-import type { Claim, Resolution, Scenario } from '#harness/core/model/target';
+
+import type { Scenario } from '#harness/core/model/target';
+import { defineFlaw, definePattern } from '#targets/catalogue/define';
+import type { Claim, Resolution } from '#targets/catalogue/flaws';
 import { cards } from '#workloads/contracts/replication/cards';
 import { numberField } from '../../parts/fields.ts';
 import { multipleLeaders } from '../../parts/leaders.ts';

@@ -2,8 +2,8 @@
 
 import { percent } from '#harness/core/measure/format';
 import { percentile } from '#harness/core/measure/latency';
-import type { Claim, Resolution } from '#harness/core/model/target';
 import type { History, Operation } from '#harness/core/model/types';
+import type { Claim, Resolution } from '#targets/catalogue/flaws';
 import { numberField } from '../../parts/fields.ts';
 import { changeSettings } from '../../parts/recovery.ts';
 import { reference } from '../retry.ts';

@@ -5,8 +5,8 @@
  */
 
 import { percent } from '#harness/core/measure/format';
-import type { Claim } from '#harness/core/model/target';
 import { createRandom } from '#harness/core/util/random';
+import type { Claim } from '#targets/catalogue/flaws';
 
 const streams = 4000;
 /** One in this many events is sampled. */

@@ -1,8 +1,8 @@
 /** The signal for biased samples, and the specification's recommended resolution. */
 
 import { percent } from '#harness/core/measure/format';
-import type { Resolution, Signal } from '#harness/core/model/target';
 import type { History, Nanos, Operation } from '#harness/core/model/types';
+import type { Resolution, Signal } from '#targets/catalogue/flaws';
 import { numberField } from '../../parts/fields.ts';
 import { changeSettings } from '../../parts/recovery.ts';
 import type { Part } from '../sampling.ts';

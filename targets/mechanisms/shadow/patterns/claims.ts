@@ -2,8 +2,8 @@
 import { percentile } from '#harness/core/measure/latency';
 import type { Interval } from '#harness/core/measure/phases';
 import { increasesOf } from '#harness/core/measure/series';
-import type { Claim, Resolution } from '#harness/core/model/target';
 import type { History } from '#harness/core/model/types';
+import type { Claim, Resolution } from '#targets/catalogue/flaws';
 import { answeredWithin, changeSettings, healthyAgain } from '../../parts/recovery.ts';
 import { above, ratioAbove } from '../../parts/signals.ts';
 

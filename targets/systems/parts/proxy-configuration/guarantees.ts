@@ -1,9 +1,9 @@
 /** The probes of a proxy's configuration. They wait for the timeouts and health checks that its files set. */
 import type { Deployment, Probe } from '#harness/core/model/configuration';
 import { seconds } from '#harness/core/model/define';
-import type { RunResult } from '#harness/core/model/finding';
 import type { Scenario, Workload } from '#harness/core/model/target';
 import type { Checker } from '#harness/core/model/verdict';
+import type { RunResult } from '#targets/catalogue/results';
 import { deliveries } from '#workloads/deliveries';
 import { readAfterWrite } from '../probes.ts';
 import { between, lightLoad } from '../scenarios.ts';

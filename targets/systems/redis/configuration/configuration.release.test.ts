@@ -3,7 +3,7 @@ import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runCli } from '#cli/testing/run-cli';
-import type { SuiteResult } from '#harness/core/codec/stored';
+import type { SuiteResult } from '#targets/catalogue/results';
 import { folderWith, runConfiguration } from '../../testing/run-configuration.ts';
 
 const withFile = ['--system-config', 'redis.conf'];
@@ -17,7 +17,7 @@ test('the durable example passes, and its stored run can be reported and replaye
   expect(readFileSync(join(folder, 'out/index.html'), 'utf8')).toContain('acknowledged writes were lost');
 
   appendFileSync(join(folder, 'redis.conf'), 'appendonly no\n');
-  const history = (JSON.parse(json) as SuiteResult).findings[0]?.flaws[0]?.fixed?.file;
+  const history = (JSON.parse(json) as SuiteResult).findings[0]?.tests[0]?.shown?.file;
   expect(await runCli(folder, ['replay', `out/${history}`])).toMatchObject({
     code: 1,
     out: expect.stringContaining('lost-write'),

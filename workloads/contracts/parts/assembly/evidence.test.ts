@@ -3,8 +3,9 @@ import { type Draft, fault, historyOf, info, ok } from '#checkers/lib/history.fi
 import { situationWith } from '#harness/core/measure/situation';
 import { situationNote } from '#harness/core/model/steps';
 import type { History } from '#harness/core/model/types';
+import { abstained } from '#harness/core/model/verdict';
 import { decide } from '#harness/core/test/decide';
-import { soughtEvidence } from './evidence.ts';
+import { measuredPromises, soughtEvidence } from './evidence.ts';
 
 const missingEvidence = (history: History) => soughtEvidence(history).filter(({ isSeen }) => !isSeen);
 
@@ -44,5 +45,17 @@ test.each([false, true])('a trial passes, and tells its search whether it saw an
   expect(verdict.valid).toBe('valid');
   expect(verdict.witnesses).toMatchObject([
     { lack: 'no request was answered under the fault `slow`', seen: Number(isSeen) },
+  ]);
+});
+
+test('a promise that only the search measures needs a witness, and any other is only noted in a trial', () => {
+  const rules = ['repairedWithin', 'failoverWithin', 'stepDownWithin'].map((name) => ({
+    name,
+    check: () => abstained(name, 'not measured'),
+  }));
+  const history = { header: { changed: { isTrial: true } } } as History;
+  expect(measuredPromises(history, rules, { repairedWithin: 1, failoverWithin: 1 }, ['repairedWithin'])).toMatchObject([
+    { kind: 'no-witness', isSeen: false },
+    { kind: 'not-tried', isSeen: false },
   ]);
 });

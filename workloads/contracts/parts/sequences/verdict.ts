@@ -1,6 +1,5 @@
 /** Brings into a rule's verdict what the search found out by playing sequences again. It reads only the history. */
 
-import { lineageOf } from '#harness/core/codec/header';
 import { type Anomaly, type Checker, invalid, unknown } from '#harness/core/model/verdict';
 import { notesOf } from '../limits.ts';
 import { only, type Part, partBeforePauses, without } from './part.ts';
@@ -21,7 +20,7 @@ export const withRepetitions = (
   ...rule,
   check(history) {
     // A replay follows a script, and plays nothing again.
-    if (lineageOf(history.header).script !== undefined) return rule.check(history);
+    if (history.header.script !== undefined) return rule.check(history);
     const isOwn = (note: Unconfirmed): boolean => note.rule === rule.name;
     const unconfirmed = notesOf<Unconfirmed>(history, unconfirmedNote).filter(isOwn);
     const parts = unconfirmed.map(({ part }) => part);

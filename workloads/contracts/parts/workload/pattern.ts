@@ -3,7 +3,7 @@
 import { situation } from '#harness/core/measure/situation';
 import { seconds } from '#harness/core/model/define';
 import { onlyReads } from '#harness/core/model/effects';
-import type { FailurePattern, Scenario } from '#harness/core/model/target';
+import type { Pattern, Scenario } from '#harness/core/model/target';
 import type { History, NodeId } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { repeatFailedReads } from '#harness/core/test/failed-reads';
@@ -24,7 +24,7 @@ const usualRecoveryTime = seconds(60);
 /** The workloads whose final reads wait until the nodes agree, which takes longer after a long outage. */
 const eventuallyConsistent = ['broadcast', 'g-set', 'g-counter', 'pn-counter'];
 
-export function workloadPattern(service: SearchedService, load: Scenario): Omit<FailurePattern, 'id' | 'worlds'> {
+export function workloadPattern(service: SearchedService, load: Scenario): Omit<Pattern, 'id' | 'worlds'> {
   const promises = promisesOf(service);
   const { liveness: _, varied: __, ...shared } = load;
   const recoverWithin = load.recoverWithin || usualRecoveryTime;
@@ -70,7 +70,6 @@ export function workloadPattern(service: SearchedService, load: Scenario): Omit<
   const about = `The ${load.workload} workload meets drawn rounds of outages, crashes and hooks.`;
   return {
     ...generatedHistories,
-    flaws: [],
     controls: [{ name: 'generated', about, scenario }],
     contract: { mechanism: load.workload, symptoms: [], skipped: [], promiseHashes: hashesOf(promises) },
   };

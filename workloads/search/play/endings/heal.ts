@@ -1,6 +1,7 @@
 /** Brings the service back after the last step of a round. */
 
 import { stepNote } from '#harness/core/search/round';
+import { assert } from '#harness/core/util/errors';
 import { requireAllMembers } from '../../moves/parts/members.ts';
 import { despiteBackoff } from '../backoff.ts';
 import { servesReads } from '../reading.ts';
@@ -37,6 +38,7 @@ async function healAll(round: RoundState): Promise<void> {
   if (active.length > 0) search.note(stepNote, { text: `${moment} ${describeEnds(active)}.` });
   await disruptions.end(active);
   await disruptions.settle();
+  assert(disruptions.active.length === 0, 'no step begins a fault while its round is being healed');
   load.stop();
   await round.slowLinks?.heal();
   await load.finish();

@@ -1,0 +1,37 @@
+/** The entry point of a worker thread: imports the registry and performs one task at a time. */
+
+import { parentPort, workerData } from 'node:worker_threads';
+import { messageWithHint } from '#harness/core/util/errors';
+import type { Task, TaskResult } from '#harness/loop/workers/task';
+import { type Activity, shareActivity } from '#harness/worlds/sim/activity';
+import type { Registry } from '#targets/catalogue/find-test';
+import { perform } from '#targets/catalogue/perform';
+import type { CatalogueResult, CatalogueTask } from '#targets/catalogue/tasks';
+
+export interface WorkerData {
+  /** The URL of a module that exports `targets`, `workloads` and `nemeses`. */
+  readonly registry: string;
+  /** Shared with the pool's watchdog. */
+  readonly activity: Activity;
+}
+
+type WorkerAnswer = { readonly result: TaskResult | CatalogueResult } | { readonly error: string };
+
+export type WorkerMessage = WorkerAnswer | { readonly progress: string };
+
+const { registry, activity } = workerData as WorkerData;
+shareActivity(activity);
+// Not awaited, because the listener must be registered before the first task arrives.
+const loading = import(registry) as Promise<Registry>;
+
+const send = (message: WorkerMessage): void => parentPort?.postMessage(message);
+
+parentPort?.on('message', (task: Task | CatalogueTask) => {
+  loading
+    .then((loaded) => perform(task, loaded, (progress) => send({ progress })))
+    .then(
+      (result): WorkerAnswer => ({ result }),
+      (error: unknown): WorkerAnswer => ({ error: messageWithHint(error) }),
+    )
+    .then(send);
+});

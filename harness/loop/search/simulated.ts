@@ -1,0 +1,101 @@
+/** Plays the trials of a search in the simulator, each on a fresh cluster. Only those that the result names are stored. */
+
+import { once } from 'node:events';
+import { setTimeout } from 'node:timers/promises';
+import type { RunResult } from '../../core/model/finding.ts';
+import type { Changes } from '../../core/model/types.ts';
+import type { ProgramHits } from '../../core/model/world.ts';
+import { fileLabelOf } from '../../core/test/test.ts';
+import { defined } from '../../core/util/defined.ts';
+import { seedText } from '../../core/util/random.ts';
+import { CodeLedger } from '../../worlds/sim/linux/coverage/ledger.ts';
+import type { Job } from '../job.ts';
+import { shrinkBySteps } from '../shrink/by-steps.ts';
+import { attempt, createSession, record, type Session, saveFirstExecution } from '../workers/session.ts';
+import type { Pool, TaskResult } from '../workers/task.ts';
+import type { SearchPlayer } from './budget.ts';
+import { addEfforts, type Effort, noEffort } from './cost.ts';
+import { lengthOfTrial } from './length.ts';
+import type { Trial } from './trial.ts';
+
+/** How long a trial may keep running after another one has ended the search. */
+const overtimeMs = 5000;
+
+export function searchInSimulator(pool: Pool, job: Job): SearchPlayer {
+  const session = createSession(pool, job);
+  const failedTrials = new Map<number, Trial & { readonly effort?: Effort }>();
+  const { overrides } = job;
+  const drawsRounds = overrides.isTrial === true && (overrides.rounds ?? overrides.duration) === undefined;
+  /** What the earlier trials have decided about each one that is running or kept, by its seed. */
+  const adjustments = new Map<number, Pick<Changes, 'duration' | 'tried'>>();
+  const jobFor = (seed: number): Job => ({
+    ...job,
+    overrides: { ...overrides, ...adjustments.get(seed) },
+  });
+  let peers = noEffort;
+  const watchesCode = overrides.rounds === undefined && !job.flags.skipCoverage;
+  const code = watchesCode ? new CodeLedger() : undefined;
+  let shrunk = 0;
+  const nameOf = ({ seed }: RunResult): string => `${fileLabelOf(job.test)}.${seedText(seed)}`;
+  return {
+    width: pool.width,
+    shortestTrial: 0,
+    async play({ seed, timeLeft, tried, twice = false, heartbeat }, ended) {
+      const duration = drawsRounds ? lengthOfTrial(peers, timeLeft) : undefined;
+      adjustments.set(seed, defined({ duration, tried }));
+      // Until a trial has ended, the search has no other progress to show.
+      const beat = (doing: string): unknown => ended.aborted || heartbeat(peers.trials === 0 ? doing : undefined);
+      const own = createSession(pool, { ...jobFor(seed), errors: [], heartbeat: beat });
+      const trial = { seed, peers, twice, ...defined({ hits: code?.hits() }) };
+      const result = await unlessAbandoned(performTrial(own, trial), ended);
+      job.errors.push(...own.job.errors);
+      if (result?.kind !== 'trial') return undefined;
+      peers = addEfforts(peers, result.effort ?? noEffort);
+      for (const hits of result.hits ?? []) code?.add(hits);
+      return result;
+    },
+    reachedCode: async () => (await code?.listing()) ?? [],
+    reachedFunctions: () => code?.count(),
+    store(trial) {
+      if (trial.run.valid === 'invalid') failedTrials.set(trial.run.seed, trial);
+      return saveFirstExecution(session, trial, nameOf(trial.run));
+    },
+    discard: ({ seed }) => void adjustments.delete(seed),
+    async record(run) {
+      // A run that was stopped has no hash, and would keep a worker busy again.
+      if (run.hash === undefined && run.file !== undefined) return run;
+      const first = failedTrials.get(run.seed);
+      const earlier = first === undefined ? { passed: run } : { first };
+      const own = createSession(pool, jobFor(run.seed));
+      return record(own, run, { name: nameOf(run), ...defined({ hash: run.hash }), ...earlier });
+    },
+    async shrink({ history, seed, hash, unrepeatable }, failure) {
+      if (failure === undefined || history === undefined || hash === undefined || unrepeatable !== undefined)
+        return undefined;
+      const name = `shrunk.${seedText(seed)}-${++shrunk}`;
+      return shrinkBySteps(session, history, {
+        failure,
+        name,
+        isThorough: true,
+        trialMs: failedTrials.get(seed)?.effort?.cpuMs,
+      });
+    },
+  };
+}
+
+async function performTrial(
+  session: Session,
+  trial: { seed: number; peers: Effort; twice: boolean; hits?: readonly ProgramHits[] },
+): Promise<TaskResult | undefined> {
+  const task = { kind: 'trial', ...session.base, ...trial } as const;
+  const result = await attempt(session, task);
+  return result?.kind === 'stuck' ? attempt(session, { ...task, stuck: result.event }) : result;
+}
+
+/** Resolves to undefined if the work is still running a while after the search has ended. */
+async function unlessAbandoned<Result>(work: Promise<Result>, ended: AbortSignal): Promise<Result | undefined> {
+  const done = new AbortController();
+  const { signal } = done;
+  const abandoned = once(ended, 'abort', { signal }).then(() => setTimeout(overtimeMs, undefined, { signal }));
+  return Promise.race([work, abandoned]).finally(() => done.abort());
+}
