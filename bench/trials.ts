@@ -77,7 +77,7 @@ function performerIn(checkout: string): (seed: number, known?: readonly ProgramH
   const worker = startThread(urlOf('controller/suite/workers/worker.js'), data, { maxYoungGenerationSizeMb: 128 });
   const { target } = values;
   return async (seed, known) => {
-    const names = { target, pattern: `${target}/generated`, test: 'generated', variant: 'fixed' } as const;
+    const names = { target, pattern: `${target}/generated`, test: 'generated' } as const;
     const task: Task = { kind: 'trial', ...names, overrides: { isTrial: true }, seed, peers: noEffort };
     const startMs = cpuMs();
     worker.postMessage({ ...task, hits: known });
