@@ -1,5 +1,6 @@
 /** Combines the definitions of the config file with the built-in ones. */
 
+import { readFileSync } from 'node:fs';
 import { validateFaultModel } from '../harness/core/faults/fault-model.ts';
 import type { Checker } from '../harness/core/model/verdict.ts';
 import { combine, indexByName, type Owner } from '../targets/built-ins.ts';
@@ -22,9 +23,15 @@ export const loadBuiltInTargets = async (needed: boolean): Promise<Registry['tar
  * The targets of the config file come first, and replace built-in targets of the same name.
  *
  * @param nodes the value of `--nodes`
+ * @param file the config file
  * @throws HarnessError for any other name collision.
  */
-export function buildRegistry(config: Definitions, builtInTargets: Registry['targets'], nodes?: number): Registry {
+export function buildRegistry(
+  config: Definitions,
+  builtInTargets: Registry['targets'],
+  nodes?: number,
+  file?: string,
+): Registry {
   const { builtIn = true, nemeses = [], workloads = [], publicVariables = [] } = config;
   const configFile = { name: 'the config file', nemeses, workloads };
   const listed = Object.values(indexByName('targets', [configFile], () => config.targets));
@@ -45,7 +52,8 @@ export function buildRegistry(config: Definitions, builtInTargets: Registry['tar
   const unlisted = Object.values(targets).filter(
     (target) => !owners.includes(target) && !extensions.some(({ name }) => name === target.name),
   );
-  return { targets, publicVariables, ...combine([...builtInOwners, ...unlisted, ...owners]) };
+  const privateVariables = variablesReadBy(file).filter((name) => !publicVariables.includes(name));
+  return { targets, publicVariables, privateVariables, ...combine([...builtInOwners, ...unlisted, ...owners]) };
 }
 
 function resized(target: Target, nodes = target.defaultNodes): Target {
@@ -74,4 +82,14 @@ export function registryUrl(configFile: string | undefined, withBuiltInTargets =
   if (configFile !== undefined) url.searchParams.set('config', configFile);
   if (!withBuiltInTargets) url.searchParams.set('builtIn', 'false');
   return url.href;
+}
+
+/** The variables that the config file reads by name. Those of the files that it imports are not found. */
+export function variablesReadBy(configFile: string | undefined): string[] {
+  const source = configFile === undefined ? '' : readFileSync(configFile, 'utf8');
+  const single = [...source.matchAll(/\bprocess\.env(?:\.|\[['"])(\w+)/g)].map(([, name = '']) => name);
+  const destructured = [...source.matchAll(/\{([^{}]*)\}\s*=\s*process\.env\b/g)].flatMap(([, names = '']) =>
+    names.split(',').map((part) => /\w*/.exec(part.trim())?.[0] ?? ''),
+  );
+  return [...single, ...destructured];
 }

@@ -45,7 +45,7 @@ export async function openProject(
   const knownFailures = (config.knownFailures ?? []).map(({ pattern }) => pattern);
   const isSelfContained = names !== undefined && [...names, ...knownFailures].every((name) => ownNames.includes(name));
   const needsBuiltIns = config.builtIn !== false && !isSelfContained;
-  const registry = buildRegistry(config, await loadBuiltInTargets(needsBuiltIns));
+  const registry = buildRegistry(config, await loadBuiltInTargets(needsBuiltIns), undefined, file);
   const project = { registry, url: registryUrl(file, needsBuiltIns), config };
   return file === undefined ? project : { ...project, configFile: file };
 }
@@ -57,7 +57,7 @@ export function withNodes(project: Project, nodes: number | undefined): Project 
   if (nodes === undefined || !Object.values(registry.targets).some(isAffected)) return project;
   const url = new URL(project.url);
   url.searchParams.set('nodes', String(nodes));
-  return { ...project, registry: buildRegistry(config, registry.targets, nodes), url: url.href };
+  return { ...project, registry: buildRegistry(config, registry.targets, nodes, project.configFile), url: url.href };
 }
 
 /** @throws HarnessError if to ignore a key would change what passes */

@@ -13,10 +13,11 @@ const builtInTargets = await loadBuiltInTargets(parameters.get('builtIn') !== 'f
 
 const nodes = parameters.has('nodes') ? Number(parameters.get('nodes')) : undefined;
 
-export const registryOf = (config: Definitions): Registry => buildRegistry(config, builtInTargets, nodes);
+const file = parameters.get('config') ?? undefined;
+
+export const registryOf = (config: Definitions): Registry => buildRegistry(config, builtInTargets, nodes, file);
 
 // The config loader imports the option table. A thread that needs neither starts in half the time.
-const file = parameters.get('config');
-const config = file === null ? {} : await (await import('./options/config.ts')).loadConfig(file);
+const config = file === undefined ? {} : await (await import('./options/config.ts')).loadConfig(file);
 
-export const { targets, workloads, nemeses } = registryOf(config);
+export const { targets, workloads, nemeses, publicVariables = [], privateVariables = [] } = registryOf(config);

@@ -1,6 +1,5 @@
 /** Shows the images and variables of a run in its report, and compares those of a replay with the recorded ones. */
 
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Provenance, UsedImage } from '../../harness/core/model/types.ts';
 import { defined } from '../../harness/core/util/defined.ts';
@@ -10,31 +9,26 @@ import { assignments, shellWord } from '../../harness/core/util/shell.ts';
 import { latestRun } from '../../harness/histories/store.ts';
 import { readSuite } from '../../targets/catalogue/read-suite.ts';
 import type { Finding } from '../../targets/catalogue/results.ts';
+import { variablesReadBy } from '../build-registry.ts';
 import type { Project } from '../lookup.ts';
 
 /** The variables of the config file count for the targets that it defines. Undefined if there is nothing to record. */
 export function provenanceOf(target: string, project: Project, recorded: Provenance = {}): Provenance | undefined {
   const isOwn = project.config.targets?.some(({ name }) => name === target) === true;
-  const used = mergeVariables([recorded, configVariables(isOwn ? project.configFile : undefined)]);
+  const read = isOwn ? variablesReadBy(project.configFile) : [];
+  const used = mergeVariables([
+    recorded,
+    recordVariables(
+      read.map((name) => ({ name })),
+      process.env,
+    ),
+  ]);
   const variables = withPublicValues(used, project.config.publicVariables ?? [], process.env);
   const provenance = {
     ...defined({ images: recorded.images, linux: recorded.linux, suite: project.suite }),
     ...variables,
   };
   return Object.keys(provenance).length === 0 ? undefined : provenance;
-}
-
-/** The variables that the config file reads by name. Those of the files that it imports are not found. */
-function configVariables(configFile: string | undefined): Provenance {
-  const source = configFile === undefined ? '' : readFileSync(configFile, 'utf8');
-  const single = [...source.matchAll(/\bprocess\.env(?:\.|\[['"])(\w+)/g)].map(([, name = '']) => name);
-  const destructured = [...source.matchAll(/\{([^{}]*)\}\s*=\s*process\.env\b/g)].flatMap(([, names = '']) =>
-    names.split(',').map((part) => /\w*/.exec(part.trim())?.[0] ?? ''),
-  );
-  return recordVariables(
-    [...single, ...destructured].map((name) => ({ name })),
-    process.env,
-  );
 }
 
 /** Entries for the last section of the report. */

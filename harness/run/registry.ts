@@ -13,6 +13,8 @@ export interface Registries {
   readonly nemeses: Readonly<Record<string, Nemesis>>;
   /** That key of the config file. */
   readonly publicVariables?: readonly string[];
+  /** The other variables that the config file reads. */
+  readonly privateVariables?: readonly string[];
 }
 
 export interface TestNames {

@@ -352,6 +352,8 @@ it.each([
     'db.Log.append',
     'Exception in thread "main" java.lang.NullPointerException\n\tat java.base/java.util.Objects.requireNonNull(Objects.java:1)\n\tat db.Log.append(Log.java:9)',
   ],
+  ['routes.mjs:10', 'TypeError: x\n    at file:///app/routes.mjs:10:40\n    at serve (/app/main.js:1:1)'],
+  ['main.js:7', 'TypeError: x\n    at node:events:5:1\n    at Server.<anonymous> (/app/main.js:7:1)'],
   [undefined, 'Error: lost'],
 ])('a crash in %s is told from one with the same message elsewhere', (name, text) => {
   const output = new RecentOutput();

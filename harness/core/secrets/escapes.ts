@@ -43,6 +43,8 @@ export function escapesOf(text: string): readonly string[] {
       ...urlForms(text),
       ...htmlForms(text),
       text.replaceAll(' ', '+'),
+      // Node.js prints a text with both kinds of quote between backticks.
+      text.replaceAll('\\', '\\\\'),
     ]),
   ];
 }

@@ -1,3 +1,4 @@
+import { inspect } from 'node:util';
 import { expect, it } from 'vitest';
 import { learnVariables } from '../util/secrets.ts';
 import { createSecrets } from './secrets.ts';
@@ -94,4 +95,11 @@ it.each(['Tr0…', 'Tr0ub@4…', 'Tr0ub%40…', 'Tr0ub@4%2Fd%C3…'])('masks a s
   const { learn, mask } = createSecrets();
   learn('Tr0ub@4/dör x');
   expect(mask(`wrong login ${start}`)).toMatch(/^wrong login \*{3}(%C3)?…$/);
+});
+
+it('masks a secret with a backslash and both kinds of quote, as Node.js prints it', () => {
+  const { learn, mask } = createSecrets();
+  const password = String.raw`Heron9\Ibis"42'x`;
+  learn(password);
+  expect(mask(inspect({ a: password }))).toBe('{ a: `***` }');
 });

@@ -84,7 +84,7 @@ export async function prepare(config: RunConfig, secrets: Secrets | undefined): 
   const checkers = checkersOf(config, workload, plan.options);
   if (secrets !== undefined) {
     learnArguments(secrets, programCommand ?? []);
-    learnSecrets(secrets, header);
+    learnSecrets(secrets, header, registries.privateVariables ?? []);
   }
   const online = createOnlineChecker(createRecorder(header, config.sink), config.stopEarly === true ? checkers : []);
   const { recorder, seal } = createSealableRecorder(withDistinctTimes(online.recorder));
@@ -127,9 +127,11 @@ function refuseUnknownNemeses({ target, scenario, schedule, registries }: RunCon
 }
 
 /** Clients may pass on any variable of our own environment. */
-function learnSecrets(secrets: Secrets, header: HistoryHeader): void {
+function learnSecrets(secrets: Secrets, header: HistoryHeader, ofConfig: readonly string[]): void {
   const { target, nodes, images = [], secrets: listed = [], unrecorded = [] } = header;
-  const doubtful = unrecorded.filter((name) => mayHavePassword(process.env[name] ?? ''));
+  // An error about a mount must name its path.
+  const passed = ofConfig.filter((name) => !/^\.{0,2}\//.test(process.env[name] ?? ''));
+  const doubtful = [...unrecorded, ...passed].filter((name) => mayHavePassword(process.env[name] ?? ''));
   learnVariables(secrets, process.env, [...listed, ...doubtful]);
   // A tag may be a commit hash, which looks like a token.
   const tags = images.flatMap(({ name }) => name.split(':'));
