@@ -20,7 +20,7 @@ import {
   type ContainedProgramOptions,
   containedProgram,
 } from '../harness/service/client-program/definition.ts';
-import { mistake } from '../harness/service/mistakes.ts';
+import { mistake, preview, refuseUnknownKeys } from '../harness/service/mistakes.ts';
 import type { Service } from '../harness/service/service.ts';
 import {
   type ClientProgramOptions,
@@ -113,20 +113,58 @@ export function clientProgram(
 
 /** The argument of `runOnce`. */
 export interface RunConfig extends Omit<TestRunConfig, 'test'> {
-  /** The flaw that the scenario and the signal belong to. The variant `flawed` turns on its sabotage. */
+  /** The flaw that the scenario and the signal belong to. The variant `buggy` turns on its sabotage. */
   readonly flaw?: Flaw;
-  /** Which variant of the flaw `settings` describes. Default: `fixed`. */
-  readonly variant?: 'flawed' | 'fixed';
+  /** Which variant of the flaw `settings` describes. `flawed` means `buggy`, as in `--variant`. Default: `fixed`. */
+  readonly variant?: 'buggy' | 'flawed' | 'fixed';
 }
 
+/** A record, so that the type checker notices a missing key. */
+const runKeys: Readonly<Record<keyof RunConfig, 0>> = {
+  target: 0,
+  pattern: 0,
+  flaw: 0,
+  variant: 0,
+  scenario: 0,
+  settings: 0,
+  seed: 0,
+  world: 0,
+  createWorld: 0,
+  registries: 0,
+  schedule: 0,
+  script: 0,
+  driver: 0,
+  changed: 0,
+  sourceWorld: 0,
+  stalls: 0,
+  boundaries: 0,
+  fork: 0,
+  stopEarly: 0,
+  sink: 0,
+  heartbeat: 0,
+  rewrite: 0,
+  marked: 0,
+  messages: 0,
+  signal: 0,
+  logs: 0,
+  followsVerdict: 0,
+  stop: 0,
+  callLog: 0,
+  codeWatch: 0,
+  watchEvents: 0,
+  holdLogs: 0,
+};
+
 /** Runs one scenario on one seed, and returns its history and verdicts. */
-export async function runOnce({
-  flaw,
-  variant,
-  scenario,
-  ...config
-}: Replace<RunConfig, { scenario: ScenarioInput }>): Promise<FullRunResult> {
-  const test = flaw && testOf(flaw, variant === 'flawed' ? 'buggy' : 'fixed');
+export async function runOnce(given: Replace<RunConfig, { scenario: ScenarioInput }>): Promise<FullRunResult> {
+  refuseUnknownKeys('`runOnce`', given, Object.keys(runKeys));
+  const { flaw, variant = 'fixed', scenario, ...config } = given;
+  if (!['buggy', 'flawed', 'fixed'].includes(variant))
+    throw mistake(
+      `\`runOnce\` has ${preview(variant)} as \`variant\`.`,
+      "Give 'buggy' or 'fixed', and pass settings as `settings`.",
+    );
+  const test = flaw && testOf(flaw, variant === 'fixed' ? 'fixed' : 'buggy');
   return run({ ...config, scenario: resolveScenario(scenario), ...defined({ test }) });
 }
 

@@ -50,6 +50,8 @@ function runFile(context: Context, opened: Project, file: string, steps: StepsFi
   const settings = {
     ...general.settings,
     ...ofNights,
+    // A steps file plays all of its seeds anyway.
+    keepGoing: false,
     grep: undefined,
     scenario: undefined,
     seed: own.seed,
@@ -64,7 +66,7 @@ function runFile(context: Context, opened: Project, file: string, steps: StepsFi
   return runSelection(context, {
     project,
     settings,
-    origins: { ...general.origins, nodes: settings.nodes === undefined ? 'default' : 'flag' },
+    origins: { ...general.origins, keepGoing: 'default', nodes: settings.nodes === undefined ? 'default' : 'flag' },
     chosen: [chosen],
     filters: [test],
     stored: {

@@ -62,6 +62,11 @@ export async function merge(context: Context, folders: readonly string[], flags:
     newest.map(({ folder, suite }) => withFiles(suite, (file) => join(folder, file))),
     { id: first.suite.id, unfinished: unfinishedOf(context, runs) },
   );
+  const { version } = context;
+  if (merged.version !== version)
+    context.stderr.write(
+      `pitchpole ${merged.version} made these shards, and its verdicts stand. Run them again for those of ${version}.\n`,
+    );
   const { results } = settings;
   if (results !== undefined && shards.some(({ folder }) => isSameFile(context.folder, folder, results))) {
     throw new HarnessError({

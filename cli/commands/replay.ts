@@ -36,7 +36,7 @@ import { isOfOtherRelease } from '../../harness/core/model/release.ts';
 import type { History, WorldKind } from '../../harness/core/model/types.ts';
 import { fileLabelOf, mustPass } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
-import { inconclusiveExitCode } from '../../harness/core/util/errors.ts';
+import { HarnessError, inconclusiveExitCode } from '../../harness/core/util/errors.ts';
 import { historyName, readHistory } from '../../harness/histories/store.ts';
 import { limitCost, noEffort } from '../../harness/loop/search/cost.ts';
 import { injectedOf } from '../../harness/run/cross-backend-replay.ts';
@@ -73,6 +73,12 @@ interface Flags extends BreakFlags, OriginFlags {
 }
 
 export async function replay(context: Context, what: string, flags: Flags): Promise<number> {
+  if (flags.seeds === undefined && flags.workers !== undefined)
+    throw new HarnessError({
+      code: 'bad-usage',
+      message: '--workers applies only with --seeds.',
+      hint: 'Add that, or remove it.',
+    });
   const configured = await openProject(context.folder, flags.config);
   const path = resolve(context.folder, await storedHistory(context, what, flags.config));
   const stored = existsSync(path) ? readHistory(path).history : undefined;

@@ -34,6 +34,7 @@ export const debugCommands: Commands = {
         '--seeds <count>',
         'Play the stored steps of a generated history on this many fresh clusters, each with other timings, and count the failures',
       ),
+      ...setting('workers', { about: 'With --seeds, play this many clusters at once' }),
       flaw,
       scenario,
       variant,

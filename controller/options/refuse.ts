@@ -75,8 +75,17 @@ export function refuseInapplicable(
   const isChecked = (name: SettingName): boolean =>
     (only === undefined || only.includes(name)) && !taken.includes(name);
   for (const restriction of Object.keys(restrictions) as RestrictionName[]) {
-    const { notFor, refusesFlag, refusesValue, problem, hint = 'Remove it.' }: Restriction = restrictions[restriction];
-    const unable = subjects.filter(({ scopes }) => scopes.some((scope) => notFor.includes(scope)));
+    const {
+      notFor,
+      unless,
+      refusesFlag,
+      refusesValue,
+      problem,
+      hint = 'Remove it.',
+    }: Restriction = restrictions[restriction];
+    const unable = subjects.filter(
+      ({ scopes }) => scopes.some((scope) => notFor.includes(scope)) && !scopes.some((scope) => scope === unless),
+    );
     const [example] = unable;
     if (example === undefined) continue;
     const holdsFor = (quantifier: Quantifier | undefined): boolean =>

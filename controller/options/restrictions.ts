@@ -26,6 +26,8 @@ export type Quantifier = 'any' | 'all';
 
 export interface Restriction {
   readonly notFor: readonly Scope[];
+  /** A test that also has this scope takes the setting all the same. */
+  readonly unless?: Scope;
   /** Refuses the flag, but not a config key or an environment variable, which may be meant for other runs. */
   readonly refusesFlag?: Quantifier;
   /** Refuses every value but the default, wherever it was set. */
@@ -128,6 +130,7 @@ export const restrictions = {
   },
   needsSearch: {
     notFor: ['load', 'steps', 'contract', 'points'],
+    unless: 'search',
     refusesFlag: 'all',
     problem: () => 'does not apply: none of the chosen tests is searched',
     hint: 'Remove it, or add --search.',

@@ -49,7 +49,7 @@ test('a failure is saved, fails again from its file, and passes after the fix', 
 
   configure([]);
   // The folder has the page of a search, which must be recognized as that of an earlier run.
-  const fixed = await run(['run', 'saved.yaml', '--seeds', '2', '--results', 'again'], folder);
+  const fixed = await run(['run', 'saved.yaml', '--seeds', '2', '--keep-going', '--results', 'again'], folder);
   expect([fixed.code, fixed.out]).toEqual([0, expect.stringContaining('0 of 2 trials failed')]);
   expect(fixed.out.split('\n').filter((line) => line.length > 100 && !line.startsWith('report'))).toEqual([]);
 });
