@@ -8,6 +8,7 @@ import { type Anomaly, abstentionsOf, type CycleStep, measuresOf } from '../harn
 import { applicableTests, isPartialPass } from '../harness/core/test/concerns.ts';
 import { unacceptedIn } from '../harness/core/test/known.ts';
 import { pointTotals } from '../harness/core/test/points.ts';
+import { seedText } from '../harness/core/util/random.ts';
 import type { Finding, RunResult, SuiteResult, TestResult } from '../targets/catalogue/results.ts';
 import { inVariant, variantOf } from '../targets/catalogue/tests.ts';
 import { blameOf, earliestFirst } from './blame.ts';
@@ -189,6 +190,18 @@ export const measures = ({ tests }: Finding): readonly string[] =>
     const { shown, sweep } = result;
     return [...(sweep?.account ?? measuresOf(shown?.verdicts ?? [])), ...caveatLines(result, sweep !== undefined)];
   });
+
+/** For each measurement of a search: its worst value, and the command that plays that trial again, if it was kept. */
+export function worstTrials(finding: Finding): string[] {
+  return finding.tests.flatMap(({ measurements = [], search }) =>
+    measurements.map(({ name, value, unit, seed }) => {
+      const amount = unit === 'time' ? durationText(value) : `${formatCount(value)} ${unit}`;
+      const file = search?.worst?.find((run) => run.seed === seed)?.replayFile;
+      const replay = file === undefined ? '' : ` Replay it with \`${storedReplay(file, finding)}\`.`;
+      return `The worst value for \`${name}\` was ${amount}, on seed ${seedText(seed)}.${replay}`;
+    }),
+  );
+}
 
 /** @param withShown also those of the shown run, which are otherwise among its measurements */
 function caveatLines({ shown, otherCaveats = [] }: TestResult, withShown = false): string[] {

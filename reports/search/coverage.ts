@@ -21,6 +21,7 @@ import { coverageOfAssertions } from '../../harness/core/self-checks/verdicts.ts
 import { groupsOf } from '../../harness/core/util/groups.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import type { Finding, TestResult } from '../../targets/catalogue/results.ts';
+import { worstTrials } from '../model.ts';
 import { codeOf } from '../reached-code.ts';
 import { durationText, sentence } from '../text.ts';
 
@@ -85,7 +86,7 @@ export function coveragePage(finding: Finding, result: TestResult): CoveragePage
     ),
     sites: { summary: siteSummary(counts, search !== undefined, sites), tables: siteTables(sites) },
     code: codeOf(finding),
-    remarks: [...checksOf(result), ...remarks.map(sentence)],
+    remarks: [...checksOf(finding, result), ...remarks.map(sentence)],
   };
 }
 
@@ -159,14 +160,11 @@ function plotsOfRun(history: History): Plot[] {
   ];
 }
 
-function checksOf({ shown, measurements = [], exemptions }: TestResult): string[] {
+function checksOf(finding: Finding, { shown, exemptions }: TestResult): string[] {
   const checkers = (shown?.verdicts ?? []).filter(({ abstained, checker }) => !abstained && checker !== 'situation');
   return [
     ...(checkers.length === 0 ? [] : [`Checkers: ${checkers.map(({ checker }) => `\`${checker}\``).join(', ')}.`]),
-    ...measurements.map(({ name, value, unit, seed }) => {
-      const worst = unit === 'time' ? durationText(value) : `${formatCount(value)} ${unit}`;
-      return `The worst value for \`${name}\` was ${worst}, on seed ${seedText(seed)}.`;
-    }),
+    ...worstTrials(finding),
     ...(exemptions === undefined ? [] : [`Not reported, because of an exemption: ${describeExemptions(exemptions)}.`]),
   ];
 }

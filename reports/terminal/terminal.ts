@@ -25,6 +25,7 @@ import {
   skippedChecks,
   sweepOf,
   totalsOf,
+  worstTrials,
 } from '../model.ts';
 import { changeLines, mostUrgentFirst } from '../nights/changes.ts';
 import { linesBesideKnown, partialText, skippedScenariosText, untestedServices } from '../partial.ts';
@@ -205,7 +206,8 @@ function printPattern(
   if (finding.accepted !== undefined) print(`     ${acceptedText(finding.accepted)}`);
   for (const line of acceptedCrashLines(finding)) print(`     ${line}`);
   const details = isOfContract ? scenarioList(finding, verbose) : measures(finding);
-  for (const line of [...(verbose ? skippedChecks(finding) : []), ...details]) print(`     ${line}`);
+  const worst = verbose && finding.tests.some(({ search }) => search?.worst) ? worstTrials(finding) : [];
+  for (const line of [...(verbose ? skippedChecks(finding) : []), ...details, ...worst]) print(`     ${line}`);
 }
 
 const unpromisedLines = ({ findings }: SuiteResult): string[] =>

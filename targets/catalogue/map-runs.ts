@@ -26,7 +26,7 @@ export function mapRuns(finding: Finding, map: (run: RunResult) => RunResult): F
 }
 
 const mapSearch = (
-  { undecided, unanswered, ...search }: SearchedTrials,
+  { undecided, worst, unanswered, ...search }: SearchedTrials,
   map: (run: RunResult) => RunResult,
 ): SearchedTrials => ({
   ...search,
@@ -37,5 +37,6 @@ const mapSearch = (
     ...(others && { others: others.map((other) => map(other)) }),
   })),
   ...(undecided && { undecided: undecided.map((run) => map(run)) }),
+  ...(worst && { worst: worst.map((run) => map(run)) }),
   ...(unanswered && { unanswered: map(unanswered) }),
 });

@@ -143,6 +143,8 @@ export interface SearchedTrials extends SearchTotals {
   readonly failures: readonly DistinctFailure[];
   /** The first trials without a verdict. */
   readonly undecided?: readonly RunResult[];
+  /** The trials that passed with the worst value of a measurement. */
+  readonly worst?: readonly RunResult[];
   /** Only in results of 0.13.0: the first trial that passed although a node did not answer its last audit. */
   readonly unanswered?: RunResult;
   /** What the trials have reached of each server that ran as a Linux program in the simulator. */

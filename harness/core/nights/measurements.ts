@@ -20,6 +20,10 @@ export function worstValues<Value extends WorstValue>(values: readonly Value[]):
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
+/** The values of the run that exceed the worst ones so far. */
+export const recordsOf = (run: RunResult, worst: readonly WorstValue[]): WorstValue[] =>
+  measurementsOf(run).filter(({ name, value }) => value > (worst.find((one) => one.name === name)?.value ?? 0));
+
 /** A contract's limit has one figure, and `slo` has a latency for each phase. */
 function figuresOf({ checker, details, measured: isMeasurement }: Verdict): Omit<WorstValue, 'seed'>[] {
   const { measured, unit }: Record<string, unknown> = Object(details);

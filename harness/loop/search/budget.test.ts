@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
+import { historyOf } from '#checkers/lib/history.fixture';
 import type { RunResult } from '#targets/catalogue/results';
 import { seconds } from '../../core/model/define.ts';
 import type { SearchedTrials, Shard } from '../../core/model/finding.ts';
-import { invalid } from '../../core/model/verdict.ts';
+import { invalid, valid as validVerdict } from '../../core/model/verdict.ts';
 import { noTrials, type TrialTotals } from '../../core/search/trials.ts';
 import { decide } from '../../core/test/decide.ts';
 import { defined } from '../../core/util/defined.ts';
@@ -15,6 +16,7 @@ type Draft = Partial<TrialTotals> & {
   readonly anomalies?: readonly string[];
   readonly signature?: string;
   readonly moves?: string;
+  readonly failover?: number;
 };
 
 const job = {
@@ -42,7 +44,7 @@ async function searchOf(
     async play({ seed }) {
       const draft = left.shift();
       if (draft === undefined) return undefined;
-      const { anomalies = [], signature, moves = '', ...totals } = draft;
+      const { anomalies = [], signature, moves = '', failover, ...totals } = draft;
       const verdicts = anomalies.map((name) =>
         invalid('rule', [{ name, because: name, operations: [], ...defined({ signature }) }], name),
       );
@@ -50,7 +52,11 @@ async function searchOf(
       const run: RunResult = {
         seed,
         valid,
-        verdicts,
+        verdicts:
+          failover === undefined
+            ? verdicts
+            : [validVerdict('failoverWithin', '', { measured: failover, unit: 'time' })],
+        ...(failover !== undefined && { history: historyOf({}) }),
         anomalies,
         variant: {},
         operations: 60,
@@ -180,4 +186,9 @@ test('a trial without a verdict is stored, and a shard that passes does not outv
   const merged = mergeSearches([passing.search, doubtful.search], []) as SearchedTrials;
   expect(conclude(merged).outcome).toBe('INCONCLUSIVE');
   expect(merged.undecided?.map(({ seed }) => seed)).toEqual([11]);
+});
+
+test('a search keeps the pass with the worst value, beside its sample', async () => {
+  const { search, stored } = await searchOf([1, 5, 9, 2].map((failover) => ({ failover })));
+  expect([search.worst?.map(({ seed }) => seed), stored]).toEqual([[12], [10, 12]]);
 });

@@ -1,4 +1,5 @@
-/** The budget of `--search`: trials on successive seeds until the time is over. It keeps their totals, and the trials that did not pass. */
+/** The budget of `--search`: trials on successive seeds until the time is over. It keeps their totals, the trials that did not pass, and those with a worst value. */
+
 import { anomaliesTitle, counted, formatCount, formatDuration } from '../../core/measure/format.ts';
 import { defaultLeastSuccess } from '../../core/measure/serving.ts';
 import {
@@ -8,6 +9,7 @@ import {
   whyInconclusive,
 } from '../../core/model/finding.ts';
 import type { Nanos, Tried } from '../../core/model/types.ts';
+import type { WorstValue } from '../../core/nights/model.ts';
 import { triedIn } from '../../core/search/coverage.ts';
 import { failuresIn } from '../../core/search/failures.ts';
 import { withSample } from '../../core/search/growth.ts';
@@ -43,6 +45,8 @@ export interface TrialPlan {
   readonly timeLeft: Nanos;
   /** Absent unless the trial draws rounds. */
   readonly tried?: Tried | undefined;
+  /** The worst values so far. A trial that exceeds one is kept. */
+  readonly worst?: readonly WorstValue[];
   /** In the simulator, a trial that passes is executed again, to see whether a failure would replay. */
   readonly twice?: boolean;
   heartbeat(doing?: string): void;
@@ -104,6 +108,7 @@ export class SearchBudget implements Budget<TrialPlan, PlayedTrial> {
       seed,
       timeLeft,
       tried: drawsRounds ? triedIn(this.#totals.coverage, this.#verified.witnesses ?? []) : undefined,
+      worst: this.#verified.measurements ?? [],
       twice: !this.#hasDiffered && this.#begun % repeatsEvery === 0,
       heartbeat: (doing) => this.#heartbeat(doing),
     };
@@ -128,7 +133,7 @@ export class SearchBudget implements Budget<TrialPlan, PlayedTrial> {
     this.#milliseconds = this.#elapsedMs();
     const { failures, undecided, sample } = this.#kept;
     if (failures.length + undecided.length === 0) return sample ? [{ run: sample, isWorthShrinking: false }] : [];
-    if (sample !== undefined) this.#player.discard?.(sample);
+    this.#kept.dropSample();
     const { keepGoing = false } = this.#job.flags;
     return failures.map(({ run, anomaly, signature }, position) => ({
       run,
@@ -154,6 +159,7 @@ export class SearchBudget implements Budget<TrialPlan, PlayedTrial> {
     if (this.#plan.kind === 'stored' && this.#plan.isShrunk)
       this.#totals = { ...this.#totals, untested: [...(this.#totals.untested ?? []), onlyShrunkSteps] };
 
+    const worst = this.#kept.storeWorst(sample);
     const code = (await this.#player.reachedCode?.()) ?? [];
     const { search, verified } = this.#runsWith(failures);
     return {
@@ -161,6 +167,7 @@ export class SearchBudget implements Budget<TrialPlan, PlayedTrial> {
         ...search,
         growth: [this.#growth],
         ...(undecided.length > 0 && { undecided }),
+        ...(worst.length > 0 && { worst }),
         ...(code.length > 0 && { code }),
       },
       verified,

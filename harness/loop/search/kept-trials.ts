@@ -1,5 +1,8 @@
-/** Chooses the trials that a search keeps, and has each stored as soon as it has ended. */
+/** Chooses the trials that a search keeps, and has each that did not pass stored as soon as it has ended. */
+
 import type { DistinctFailure, KnownViolation, RunResult } from '../../core/model/finding.ts';
+import { recordsOf } from '../../core/nights/measurements.ts';
+import type { WorstValue } from '../../core/nights/model.ts';
 import { failuresIn } from '../../core/search/failures.ts';
 import { distinctAmong, maxOtherTrials, maxUndecided, sameFailureAs } from './results.ts';
 import type { Trial } from './trial.ts';
@@ -23,6 +26,8 @@ export class KeptTrials {
   readonly #known: readonly KnownViolation[] | undefined;
   /** The moves of each failed trial that is kept, by its seed. */
   readonly #moves = new Map<number, string>();
+  /** The worst value of each measurement among the trials that passed, by its name. */
+  readonly #worst = new Map<string, WorstValue & { readonly trial: Trial }>();
 
   constructor(files: TrialStore, known: readonly KnownViolation[] | undefined) {
     this.#files = files;
@@ -34,17 +39,48 @@ export class KeptTrials {
     const { run } = trial;
     if (run.valid === 'invalid') return this.#addFailed(trial, foundAfterMs);
     if (run.valid === 'unknown' && this.undecided.length < maxUndecided) this.undecided.push(this.#files.store(trial));
-    else if (run.valid === 'valid') this.#addPassed(run);
+    else if (run.valid === 'valid') this.#addPassed(trial);
     else this.#files.discard?.(run);
     return [];
   }
 
-  #addPassed(run: RunResult): void {
+  /** The report has other trials to show. */
+  dropSample(): void {
     const { sample } = this;
-    const isBetter = sample === undefined || (sample.operations > shortTrial && run.operations < sample.operations);
-    if (isBetter) this.sample = run;
-    const dropped = isBetter ? sample : run;
-    if (dropped !== undefined) this.#files.discard?.(dropped);
+    this.sample = undefined;
+    if (sample !== undefined) this.#discardUnlessKept([sample]);
+  }
+
+  /** @param shown the sample, which is stored already */
+  storeWorst(shown: RunResult | undefined): RunResult[] {
+    return this.#worstTrials().map((trial) =>
+      withoutHistory(trial.run.seed === shown?.seed ? shown : this.#files.store(trial)),
+    );
+  }
+
+  #addPassed(trial: Trial): void {
+    const { run } = trial;
+    const { sample } = this;
+    const before = this.#passes();
+    if (sample === undefined || (sample.operations > shortTrial && run.operations < sample.operations))
+      this.sample = run;
+    // A trial that lost to a failing one comes without its history.
+    const records = run.history === undefined ? [] : recordsOf(run, [...this.#worst.values()]);
+    for (const record of records) this.#worst.set(record.name, { ...record, trial });
+    this.#discardUnlessKept([...before, run]);
+  }
+
+  #worstTrials(): Trial[] {
+    return [...new Set([...this.#worst.values()].map(({ trial }) => trial))];
+  }
+
+  #passes(): RunResult[] {
+    return [this.sample ?? [], this.#worstTrials().map(({ run }) => run)].flat();
+  }
+
+  #discardUnlessKept(runs: readonly RunResult[]): void {
+    const kept = this.#passes();
+    for (const run of new Set(runs)) if (!kept.includes(run)) this.#files.discard?.(run);
   }
 
   #addFailed(trial: Trial, foundAfterMs: number): DistinctFailure[] {

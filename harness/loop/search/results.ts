@@ -60,6 +60,7 @@ export function mergeSearches(
   if (first === undefined) return undefined;
   const failures = searches.flatMap((search) => search.failures);
   const undecided = searches.flatMap((search) => search.undecided ?? []).slice(0, maxUndecided);
+  const worst = searches.flatMap((search) => search.worst ?? []);
   const [unanswered] = searches.flatMap((search) => search.unanswered ?? []);
   const code = addProgramCode(searches.flatMap((search) => search.code ?? []));
   return {
@@ -69,6 +70,7 @@ export function mergeSearches(
     growth: searches.flatMap((search) => search.growth ?? []),
     failures: distinctAmong(failures, known),
     ...(undecided.length > 0 && { undecided }),
+    ...(worst.length > 0 && { worst }),
     ...(unanswered && { unanswered }),
     ...(code.length > 0 && { code }),
   };

@@ -13,7 +13,7 @@ import type { Job } from '../job.ts';
 import { shrinkBySteps } from '../shrink/by-steps.ts';
 import { attempt, createSession, record, type Session, saveFirstExecution } from '../workers/session.ts';
 import type { Pool, TaskResult } from '../workers/task.ts';
-import type { SearchPlayer } from './budget.ts';
+import type { SearchPlayer, TrialPlan } from './budget.ts';
 import { addEfforts, type Effort, noEffort } from './cost.ts';
 import { lengthOfTrial } from './length.ts';
 import type { Trial } from './trial.ts';
@@ -40,13 +40,13 @@ export function searchInSimulator(pool: Pool, job: Job): SearchPlayer {
   return {
     width: pool.width,
     shortestTrial: 0,
-    async play({ seed, timeLeft, tried, twice = false, heartbeat }, ended) {
+    async play({ seed, timeLeft, tried, worst, twice = false, heartbeat }, ended) {
       const duration = drawsRounds ? lengthOfTrial(peers, timeLeft) : undefined;
       adjustments.set(seed, defined({ duration, tried }));
       // Until a trial has ended, the search has no other progress to show.
       const beat = (doing: string): unknown => ended.aborted || heartbeat(peers.trials === 0 ? doing : undefined);
       const own = createSession(pool, { ...jobFor(seed), errors: [], heartbeat: beat });
-      const trial = { seed, peers, twice, ...defined({ hits: code?.hits() }) };
+      const trial = { seed, peers, twice, ...defined({ worst, hits: code?.hits() }) };
       const result = await unlessAbandoned(performTrial(own, trial), ended);
       job.errors.push(...own.job.errors);
       if (result?.kind !== 'trial') return undefined;
@@ -85,7 +85,7 @@ export function searchInSimulator(pool: Pool, job: Job): SearchPlayer {
 
 async function performTrial(
   session: Session,
-  trial: { seed: number; peers: Effort; twice: boolean; hits?: readonly ProgramHits[] },
+  trial: Pick<TrialPlan, 'seed' | 'worst'> & { peers: Effort; twice: boolean; hits?: readonly ProgramHits[] },
 ): Promise<TaskResult | undefined> {
   const task = { kind: 'trial', ...session.base, ...trial } as const;
   const result = await attempt(session, task);

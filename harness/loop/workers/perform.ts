@@ -3,6 +3,7 @@
 import { formatCount } from '../../core/measure/format.ts';
 import { isSystem } from '../../core/model/target-kinds.ts';
 import type { TrialProbes } from '../../core/model/world.ts';
+import { recordsOf } from '../../core/nights/measurements.ts';
 import { relevantNames } from '../../core/test/known.ts';
 import { expects, mustPass } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
@@ -96,7 +97,7 @@ async function trial(context: Context, task: TaskOf<'trial'>): Promise<TaskResul
 }
 
 async function executeTrial(context: Context, task: TaskOf<'trial'>): Promise<TaskResult> {
-  const { seed, limitMs, peers, stuck, hits } = task;
+  const { seed, limitMs, peers, stuck, hits, worst } = task;
   const codeWatch = hits && new CodeLedger(hits);
   const timeout = limitMs === undefined ? undefined : AbortSignal.timeout(limitMs);
   const signal = timeout && context.signal ? AbortSignal.any([timeout, context.signal]) : (timeout ?? context.signal);
@@ -115,7 +116,7 @@ async function executeTrial(context: Context, task: TaskOf<'trial'>): Promise<Ta
   const isPeer = run.hash !== undefined && run.valid !== 'unknown';
   const effort = !isPeer ? undefined : cost?.effortOf(history);
   const played = trialOf(run, history);
-  const mayBeStored = run.valid !== 'valid';
+  const mayBeStored = run.valid !== 'valid' || (worst !== undefined && recordsOf(run, worst).length > 0);
   const evidence = mayBeStored && { run: { ...run, history }, logs: readLogs() };
   return { kind: 'trial', ...played, ...evidence, ...defined({ effort, hits: codeWatch?.hits() }) };
 }

@@ -5,6 +5,7 @@
 
 import type { KnownViolation, RunResult, ShrunkRun } from '../../core/model/finding.ts';
 import type { ProgramHits } from '../../core/model/world.ts';
+import type { WorstValue } from '../../core/nights/model.ts';
 import type { HarnessError } from '../../core/util/errors.ts';
 import type { TestNames } from '../../run/registry.ts';
 import type { Overrides } from '../../run/run-config.ts';
@@ -34,7 +35,7 @@ export type Task = TaskBase &
       }
     | ({ readonly kind: 'record' } & RecordTask)
     | {
-        /** Performs one run of a search. Unless it passes, it is returned with its history and logs. */
+        /** Performs one run of a search. Unless it passes within `worst`, it is returned with its history and logs. */
         readonly kind: 'trial';
         readonly seed: number;
         /** After this much real time, the run is given up as `overdue`. */
@@ -44,6 +45,8 @@ export type Task = TaskBase &
         readonly stuck?: StuckEvent;
         /** The functions that the trials so far have reached. If given, the result has them too, with those of this trial. */
         readonly hits?: readonly ProgramHits[];
+        /** The worst values of the trials so far. Default: none are kept. */
+        readonly worst?: readonly WorstValue[];
         /** If it passes, a second execution must be the same. */
         readonly twice?: boolean;
       }
