@@ -36,7 +36,7 @@ describe.skipIf(lacksGo || lacksLinux('the operations of a search'))('a search o
   }
   const round = (seed: number, number: number, world = 'sim'): string[] =>
     `replay -w ${world} --seed ${seed} --episode ${number} --duration 1s`.split(' ');
-  const upgradeIn = (world: string): string[] => round(1, 4, world);
+  const upgradeIn = (world: string): string[] => round(1, 5, world);
 
   test('passes a correct one through an upgrade, with watches', async () => {
     const { code, out, err, read } = await withFlaws({}, ...upgradeIn('sim'));

@@ -12,6 +12,7 @@ const file = '/data/records';
 let downUntil = 0;
 let syncsLate = false;
 let syncs = true;
+let syncsDeletes = true;
 let listens = true;
 let stops = true;
 /** Set if each write must reach n2 quickly. After one that has not, the node is down for this many milliseconds. */
@@ -64,6 +65,9 @@ const actions = {
   },
   'never syncs': () => {
     syncs = false;
+  },
+  'syncs no delete': () => {
+    syncsDeletes = false;
   },
   'needs a quick peer': ({ ms = 0 }) => {
     downAfterDelayMs = ms;
@@ -118,7 +122,7 @@ async function reachPeer() {
 async function write(key, value) {
   // A record fills more than one sector, so that a power cut can tear it.
   fs.appendFileSync(file, `${JSON.stringify([key, value]).padEnd(700)}\n`);
-  const sync = syncs && records.sync();
+  const sync = syncs && (syncsDeletes || value !== null) && records.sync();
   if (!syncsLate) await sync;
   values.set(key, value);
 }
@@ -127,6 +131,7 @@ async function answer(request) {
   const [, action, key] = request.url.split('/');
   if (action === 'status') return { id, leads: hostname() === 'n1' };
   const body = request.method === 'POST' ? await json(request) : null;
+  if (action === 'term') return { term: { n2: 1, n3: 3, n4: 2 }[hostname()] };
   if (action === 'hook') return reach(key) ?? true;
   if (action !== 'read' && action !== 'write') return null;
   reach('request');

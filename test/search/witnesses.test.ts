@@ -1,18 +1,22 @@
 /** A test without a violation passes only if its promises, hooks and steps were put to the test. */
+
 import { describe, expect, it } from 'vitest';
-import { defineService, log } from '../../api/index.ts';
+import { defineService, keyValue, log } from '../../api/index.ts';
 import { exitCodeOfSuite } from '../../controller/results/outcome.ts';
 import { mergeShards } from '../../controller/suite/merge.ts';
 import type { SuiteOptions } from '../../controller/suite/options.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import type { Round } from '../../harness/core/search/round.ts';
+import type { HttpOperation } from '../../harness/service/http/client.ts';
 import { readSuite } from '../../targets/catalogue/read-suite.ts';
 import type { SuiteResult } from '../../targets/catalogue/results.ts';
 import { lacksOf } from '../testing/witnesses.ts';
 import {
+  client,
   cluster,
   hook,
   killOfAll,
+  play,
   roundOf,
   runOf,
   searching,
@@ -43,6 +47,17 @@ describe('a search', () => {
   it('finds a store that never syncs in its first trial, although it refuses a torn record', async () => {
     const service = storeWith([{ on: 'start', does: 'never syncs' }], { survives: 'power-loss' });
     expect(await search(service)).toMatchObject({ exitCode: 1 });
+  });
+
+  it('cuts the power right after a `delete`, before the sync of a write can save it', async () => {
+    const remove = ({ key, post }: Pick<HttpOperation, 'key' | 'post'>) => post(`/write/${key}`, null);
+    const service = storeWith([{ on: 'start', does: 'syncs no delete', repeats: true }], {
+      clients: undefined,
+      survives: undefined,
+      implements: keyValue({ survives: 'power-loss', client: { ...client, delete: remove } as never }),
+    });
+    const steps = roundOf([300, 'any', { do: 'fault', kind: 'crash-after-each-change', choice: 0 }]);
+    expect((await play(service, steps)).anomalies).toContain('lost-write');
   });
 
   it('is inconclusive if a hook never succeeds', async () => {

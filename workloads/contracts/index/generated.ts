@@ -4,9 +4,11 @@ import { milliseconds } from '#harness/core/model/define';
 import type { Operation } from '#harness/core/model/types';
 import { turnsOn } from '../../search/draws.ts';
 import { onEach, survivedCrashes } from '../../search/faults.ts';
+import type { Generation } from '../../search/generation.ts';
 import { runSearch } from '../../search/search.ts';
 import { hooksByName, randomHook } from '../parts/hooks.ts';
 import { tryWatch } from '../parts/watches/try-out.ts';
+import { type Alone, testsOfLastChanges } from './last-changes.ts';
 import { rebuildHookOf } from './rebuild-hook.ts';
 import { rows, scenario } from './scenarios/table.ts';
 import { longText, promiseTestsOf, rowOfLongText, takesLongTexts } from './witnesses.ts';
@@ -39,21 +41,24 @@ export const generated = scenario({
     const targets = ['all', ...(service.nodes.length > 1 ? service.nodes : [])];
     const write = (): Promise<Operation> => table.succeed(table.newWrite(nextKey()));
     if (table.has('watch')) await tryWatch(table, write);
+    function operate(): Promise<Operation> {
+      if (table.has('find') && random.chance(shares.searches)) return ask(random.pick(table.searches));
+      if (random.chance(shares.reads)) return ask({ action: 'read', key: random.pick(rows), input: null });
+      if (bulks.length > 0 && random.chance(shares.bulks)) return ask(table.newBulk(random.pick(bulks)));
+      if (hasLongTexts && random.chance(shares.longTexts))
+        return ask({ action: 'write', key: nextKey(), input: random.int(longText.from, longText.to) });
+      return table.change(nextKey(), deleteShare);
+    }
+    const load = pausable(operate);
     const { calls, aims, faults } = promiseTestsOf(table);
+    const lastChanges = testsOfLastChanges(table, load.alone);
     return runSearch(table, {
       ...(table.has('watch') && { watches: { nodes: table.clientNodes, write } }),
       calls,
-      aims,
-      operate() {
-        if (table.has('find') && random.chance(shares.searches)) return ask(random.pick(table.searches));
-        if (random.chance(shares.reads)) return ask({ action: 'read', key: random.pick(rows), input: null });
-        if (bulks.length > 0 && random.chance(shares.bulks)) return ask(table.newBulk(random.pick(bulks)));
-        if (hasLongTexts && random.chance(shares.longTexts))
-          return ask({ action: 'write', key: nextKey(), input: random.int(longText.from, longText.to) });
-        return table.change(nextKey(), deleteShare);
-      },
+      aims: [...aims, ...lastChanges.aims],
+      operate: load.operate,
       rate: 100,
-      faults: [...onEach(table, survivedCrashes(promises), targets), ...faults],
+      faults: [...onEach(table, survivedCrashes(promises), targets), ...faults, ...lastChanges.faults],
       hooks: randomHook(table, rebuildHookOf(table)).map((rebuild) => async () => mayRebuild && rebuild()),
       reactsWithin: milliseconds(service.nodes.length > 1 ? 1000 : 300),
       crashes: {
@@ -70,3 +75,22 @@ export const generated = scenario({
     });
   },
 });
+
+function pausable(send: () => Promise<Operation>): { operate: Generation['operate']; alone: Alone } {
+  const open = new Set<Promise<Operation>>();
+  let isPaused = false;
+  return {
+    async operate() {
+      if (isPaused) return undefined;
+      const sent = send();
+      open.add(sent);
+      return sent.finally(() => open.delete(sent));
+    },
+    async alone(work) {
+      isPaused = true;
+      await Promise.all(open);
+      await work();
+      isPaused = false;
+    },
+  };
+}

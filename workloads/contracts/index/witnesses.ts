@@ -61,12 +61,18 @@ function operationCalls(table: Table): Call[] {
     .map(([action, invocationOf]) => operationCall(action, (node) => send({ ...invocationOf(), node })));
 }
 
+export const writeLongText = (
+  { send, random, clientNodes }: Table,
+  node = clientNodes[0] as NodeId,
+): Promise<Operation> =>
+  send({ action: 'write', key: rowOfLongText, input: random.int(longText.from, longText.to), node });
+
 const isLongWrite = ({ action, input }: Operation): boolean => action === 'write' && Number(input) >= longText.from;
 
 /** A store that rejects the request itself, as with HTTP 413, has a limit on the size of its values. */
-const longWrite = ({ send, random }: Table): Call => ({
+const longWrite = (table: Table): Call => ({
   name: 'write',
-  attempt: (node) => send({ action: 'write', key: rowOfLongText, input: random.int(longText.from, longText.to), node }),
+  attempt: (node) => writeLongText(table, node),
   isSeenIn: ({ operations }) =>
     operations.filter(isLongWrite).some((one) => isOk(one) || hasErrorKind(one.completion, 'bad-request')),
   lackIn: ({ operations }) =>
