@@ -80,14 +80,17 @@ function contentOf(document: Document, file: string): unknown {
 }
 
 function stepOf(given: object, path: Path, source: Source): RoundStep {
-  const { trigger, delayMs, role, move, stream } = check(stepSchema, given, path, source);
+  const { trigger, delayMs, role, group, node, move, stream } = check(stepSchema, given, path, source);
   check(stepSchema.extend({ ...triggers[trigger], ...moves[move] }).strict(), given, path, source);
   const line = source.lineOf(path);
+  if (node !== undefined && (role ?? group) !== undefined)
+    throw refusal(source.file, line, 'a step with `node` takes neither `role` nor `group`', 'Remove one of them.');
   return {
     stream: stream ?? Number(path.at(-1)),
     trigger: { on: trigger, ...z.object(triggers[trigger]).parse(given) } as Trigger,
     delayMs,
-    role: role ?? (move === 'return' ? 'all' : 'any'),
+    role: role ?? (move === 'return' && node === undefined ? 'all' : 'any'),
+    ...defined({ group, node }),
     move: { do: move, ...z.object(moves[move]).parse(given) } as StoredMove,
     source: { file: source.file, line },
   };

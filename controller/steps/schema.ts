@@ -46,6 +46,8 @@ export const stepSchema = z.object({
       'backend',
     ])
     .optional(),
+  group: name.optional(),
+  node: name.optional(),
   move: z.enum(namesOf(moves)),
   stream: stream.optional(),
 });

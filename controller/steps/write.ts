@@ -31,13 +31,13 @@ const sitesBetween = ({ faults }: History, from: Nanos, to: Nanos): string[] => 
 const fieldsOfRound = ({ kind, rate, hooksEveryMs, ending, stream, steps }: Round, sites: string[]): object =>
   defined({ kind, rate, hooksEveryMs, ending, stream, steps: steps.map((step) => fieldsOfStep(step, sites)) });
 
-function fieldsOfStep({ trigger, delayMs, role, move, stream }: RoundStep, sites: string[]): object {
+function fieldsOfStep({ trigger, delayMs, role, group, node, move, stream }: RoundStep, sites: string[]): object {
   const { on, ...ofTrigger } = trigger;
   const { do: name, ...ofMove } = move;
   return {
     ...(on !== 'time' && { trigger: on, ...ofTrigger }),
     ...(delayMs > 0 && { delayMs }),
-    role,
+    ...(node === undefined ? defined({ group, role }) : { node }),
     move: name,
     ...(name === 'crash-at-site' && sites.length > 0 && { sites }),
     ...ofMove,

@@ -16,7 +16,8 @@ import { clientOf, settingsOf } from '../service/actions/client.ts';
 import { logInAll, setUp, tryOut } from '../service/actions/trial.ts';
 import { workloadOf } from '../service/actions/workload.ts';
 import { clientProgramOf, withClientProgram } from '../service/client-program/service.ts';
-import { contractsOf } from '../service/contracts/contract.ts';
+import { type Contract, contractsOf } from '../service/contracts/contract.ts';
+import { readGroups } from '../service/groups.ts';
 import { validateHooks, withHooks } from '../service/hooks.ts';
 import { mistake, preview, refuseUnknownKeys } from '../service/mistakes.ts';
 import { checkExports } from '../service/modules/check-exports.ts';
@@ -103,8 +104,11 @@ export function defineService(
   const tested = { ...service, worlds, clients, leaderCheck: builtIns?.leaderCheck, promisedChecks };
   const hasPromises = contracts.length > 0 || service.survives !== undefined;
   const changes = containerChangesOf(service, hasPromises);
+  const searchedNodes = size === undefined ? members : Object.keys(nodes.roles(size));
+  refuseUnusedGroups(service, contracts);
   const layout = {
-    nodes: size === undefined ? members : Object.keys(nodes.roles(size)),
+    nodes: searchedNodes,
+    groups: readGroups(service.groups, searchedNodes, services),
     clientNodes: hasPromises ? clientNodesOf(nodes.roles(size ?? nodes.defaultNodes)) : [],
   };
   const resized = { ...tested, scenario: { ...service.scenario, ...defined({ nodes: size }) } };
@@ -179,6 +183,15 @@ export function defineService(
       optionalPatterns: [...ofContracts.optionalPatterns, ...(general.optionalPatterns ?? [])],
     }),
   };
+}
+
+function refuseUnusedGroups({ groups, survives }: Service, contracts: readonly Contract[]): void {
+  const isSearched = contracts.length > 0 || survives !== undefined;
+  if (groups === undefined || (isSearched && contracts.every(({ mechanism }) => mechanism === 'replication'))) return;
+  throw mistake(
+    '`groups` applies only to the search of `replication`, and to that of `clients` with `survives`.',
+    'Remove it, or define a second service for the other tests.',
+  );
 }
 
 function callingHooks(

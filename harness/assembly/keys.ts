@@ -10,6 +10,7 @@ export const serviceKeys: Readonly<Record<keyof Service | 'services', 0>> = {
   name: 0,
   nodes: 0,
   clientNodes: 0,
+  groups: 0,
   container: 0,
   helpers: 0,
   image: 0,

@@ -20,7 +20,7 @@ const leastClients = 8;
 export function searchTestsOf(
   service: Service,
   tested: TestedService,
-  layout: Pick<SearchedService, 'nodes' | 'clientNodes'>,
+  layout: Pick<SearchedService, 'nodes' | 'clientNodes' | 'groups'>,
   patternOf: SearchPattern,
 ): Pattern[] {
   const [promise] = promisesMadeBy(service);

@@ -34,7 +34,9 @@ const round = object({
   stream: count,
   rate: number,
   hooksEveryMs: optional(number),
-  steps: listOf(object({ stream: count, trigger, delayMs: number, role, move })),
+  steps: listOf(
+    object({ stream: count, trigger, delayMs: number, role, group: optional(string), node: optional(string), move }),
+  ),
   ending: oneOf('read', 'each-leads', 'each-leaves'),
 });
 

@@ -1,5 +1,6 @@
 /** What a service with `clients` says in order to get the search. The words are those of the contracts. */
 
+import type { NodeGroup } from '../core/search/groups.ts';
 import type { DurationText } from '../core/util/duration.ts';
 
 export interface ServicePromises {
@@ -43,4 +44,6 @@ export interface SearchedService {
   readonly changes?: readonly string[];
   readonly nodes: readonly string[];
   readonly clientNodes: readonly string[];
+  /** Default: none were given. */
+  readonly groups?: readonly NodeGroup[];
 }

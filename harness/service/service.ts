@@ -4,6 +4,7 @@ import type { Checker } from '../core/model/verdict.ts';
 import type { Accepted } from './accept.ts';
 import type { Actions } from './actions/action.ts';
 import type { Contract } from './contracts/contract.ts';
+import type { ServiceGroups } from './groups.ts';
 import type { ServiceHooks } from './hooks.ts';
 import type { HttpClient } from './http/client.ts';
 import type { HttpOptions } from './http/session.ts';
@@ -39,6 +40,13 @@ export interface Service
   readonly module?: string | URL | ServiceModule;
   /** The mechanisms that the service implements, such as `consensus({ … })`. It gets a test for each of their failure patterns. */
   readonly implements?: Contract | readonly Contract[];
+  /**
+   * The parts of a deployment by name, for the search of `replication` or of a workload. The first keeps the data. The others support it,
+   * such as its etcd, its Sentinels or its proxies. Each node is in one. Default: one group.
+   *
+   * @example groups: { db: { nodes: ['db1', 'db2'], quorum: 1 }, etcd: { nodes: ['e1', 'e2', 'e3'] } }
+   */
+  readonly groups?: ServiceGroups;
   /** What the application's users do, by name. Together with `invariants`, they are one workload. */
   readonly actions?: Actions;
   /**

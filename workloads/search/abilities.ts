@@ -1,7 +1,8 @@
 /** What the promises and the world let a search do. The generator draws only from this. */
 
 import type { StepControls } from '../../harness/core/model/steps.ts';
-import type { Tried } from '../../harness/core/model/types.ts';
+import type { NodeId, Tried } from '../../harness/core/model/types.ts';
+import type { NodeGroup } from '../../harness/core/search/groups.ts';
 import type { Trigger } from '../../harness/core/search/round.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
 import { canInject } from './faults.ts';
@@ -42,6 +43,10 @@ export interface Abilities {
   readonly hasBackends: boolean;
   readonly isReplicated: boolean;
   readonly electsLeader: boolean;
+  /** The first keeps the data. Empty if the service has only one, without a name. */
+  readonly groups: readonly Pick<NodeGroup, 'name' | 'nodes' | 'electionTimeout'>[];
+  /** The nodes that a step may name. */
+  readonly nodes: readonly NodeId[];
   /** The nemeses that may crash a replica, and those that may damage its files. */
   readonly crashes: readonly Crash[];
   readonly damages: readonly Damage[];
@@ -70,7 +75,8 @@ export function abilitiesOf(controls: StepControls, generation: Generation): Abi
   const stoppedNodes = nodesToStop(controls, generation).length;
   const isReplicated = replicas !== undefined && can.has('cut');
   const { tried = {} } = controls.soFar().header.changed ?? {};
-  const hasLeaders = replicas?.electsLeader === true && reportsLeaders(controls.soFar());
+  const hasLeaders =
+    replicas?.failsOverWithin !== undefined || (replicas?.electsLeader === true && reportsLeaders(controls.soFar()));
   const known: Omit<Abilities, 'moves' | 'unmetNeeds'> = {
     reactsWithinMs: generation.reactsWithin / 1e6,
     rate: generation.rate,
@@ -87,6 +93,8 @@ export function abilitiesOf(controls: StepControls, generation: Generation): Abi
     hasBackends: (generation.backends ?? []).length > 0,
     isReplicated,
     electsLeader: replicas?.electsLeader === true,
+    groups: replicas?.groups ?? [],
+    nodes: controls.cluster.nodes,
     crashes,
     damages,
     hooks,

@@ -2,11 +2,12 @@
 
 import { seconds } from '../../harness/core/model/define.ts';
 import type { Nanos, NodeId, Operation } from '../../harness/core/model/types.ts';
+import type { NodeGroup } from '../../harness/core/search/groups.ts';
 import type { Random } from '../../harness/core/util/random.ts';
 import type { RandomHook } from './background.ts';
 import type { FaultChoice } from './faults.ts';
 import type { Damage } from './moves/parts/damages.ts';
-import type { Aim } from './witnesses/aims.ts';
+import type { Aim, RestartOfEach } from './witnesses/aims.ts';
 import type { Call } from './witnesses/calls.ts';
 
 export interface Generation {
@@ -37,6 +38,8 @@ export interface Generation {
   readonly calls?: readonly Call[];
   /** The promises that one kind of `faults` puts to the test, apart from those about crashes and clocks. Default: none. */
   readonly aims?: readonly Aim[];
+  /** Takes the place of a crash of all nodes, if the promises allow none. Default: no aim then needs a restart. */
+  readonly restartOfEach?: RestartOfEach | undefined;
   /** Clauses on the promises that were made, but that only the scripted scenarios test. Default: none. */
   readonly remarks?: readonly string[];
   /** How long the service takes to react to a fault, such as an election timeout. Faults are shorter and longer than this. */
@@ -85,6 +88,20 @@ export interface Crashes {
 export interface Replicas {
   /** The nodes that may be taken away now, even several at once. */
   nodes(): readonly NodeId[];
+  /** The service's groups. The first has these nodes, and the others take the same faults. Default: none. */
+  readonly groups?: readonly NodeGroup[];
+  /**
+   * Whether the promises cover this nemesis at the node, after what the round has done so far. Default: they do.
+   *
+   * @param isAlone whether it hits no other node at the same time
+   */
+  allows?(node: NodeId, nemesis: string, isAlone: boolean): boolean;
+  /** The nodes that a rolling restart or an upgrade reaches. Default: these, and those of the other groups. */
+  rolled?(): readonly NodeId[];
+  /** Set if they have a primary. It has the role `leader`. */
+  primary?(): NodeId;
+  /** How long another node may take to replace that primary by itself. Default: none does. */
+  readonly failsOverWithin?: Nanos | undefined;
   /** The nemeses that may crash them now. They may always be cut off or paused. */
   crashes(): readonly string[];
   /** The nemeses that may damage or erase the files of one of them. Default: none. */
@@ -116,6 +133,15 @@ export interface Replicas {
   /** The hooks that may be called at any of them at any time. `transfer`, `leave` and `join` get another node as their input. */
   readonly hooks?: readonly string[];
 }
+
+/** The groups after the first. */
+export const supportersOf = (replicas: Replicas | undefined): readonly NodeGroup[] => replicas?.groups?.slice(1) ?? [];
+
+/** The nodes of all groups. */
+export const searchedNodes = (replicas: Replicas): NodeId[] => [
+  ...replicas.nodes(),
+  ...supportersOf(replicas).flatMap(({ nodes }) => nodes),
+];
 
 /** How long to wait for a node to catch up and serve again. */
 export const catchUpTimeout = (reactsWithin: Nanos): Nanos => 10 * reactsWithin + seconds(10);

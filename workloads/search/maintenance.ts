@@ -8,11 +8,13 @@ import type { Generation } from './generation.ts';
 export interface SearchControls extends StepControls {
   /** The actions of those hooks, such as `maintain.defragment`. Default: none. */
   readonly maintenance?: readonly string[];
+  /** The nodes that take them. Default: the client nodes. */
+  readonly maintained?: readonly NodeId[];
 }
 
 /** Each is then called in the background, by steps, and while a crash site is waited for. */
 export function withMaintenance(controls: SearchControls, generation: Generation): Generation {
-  const { clientNodes, random, hook } = controls;
+  const { clientNodes, maintained = clientNodes, random, hook } = controls;
   const { hooks, crashes, replicas } = generation;
   // `consensus` lists a single function itself.
   const maintenance = controls.maintenance?.filter((action) => !replicas?.hooks?.includes(action)) ?? [];
@@ -20,7 +22,7 @@ export function withMaintenance(controls: SearchControls, generation: Generation
   const callOf =
     (action: string, target = ''): RandomHook =>
     () =>
-      hook({ action, input: null, node: clientNodes.includes(target) ? (target as NodeId) : random.pick(clientNodes) });
+      hook({ action, input: null, node: maintained.includes(target) ? (target as NodeId) : random.pick(maintained) });
   return {
     ...generation,
     hooks: [...hooks, ...maintenance.map((action) => callOf(action))],

@@ -27,7 +27,7 @@ import { burst } from './load.ts';
 import { type SearchControls, withMaintenance } from './maintenance.ts';
 import { createSiteSearch } from './moves/parts/crash-sites.ts';
 import { definitionOf } from './moves.ts';
-import { followLeaders } from './play/leaders.ts';
+import { followLeaders, followPrimary } from './play/leaders.ts';
 import { startLoad } from './play/load.ts';
 import { LogLines } from './play/log-lines.ts';
 import { probeReaders } from './play/reading.ts';
@@ -53,7 +53,7 @@ export async function runSearch(controls: SearchControls, described: Generation)
   const search: PlayState = {
     ...controls,
     generation,
-    leaders: followLeaders(controls),
+    leaders: replicas?.primary === undefined ? followLeaders(controls) : followPrimary(controls, replicas.primary),
     lines: new LogLines(),
     sites: createSiteSearch(generation, soFar().header.changed?.tried?.sites),
     tally,

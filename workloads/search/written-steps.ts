@@ -24,11 +24,31 @@ function whyMalformed(move: StoredMove): Reason | undefined {
   return [`there is no move ${JSON.stringify(move)}`, 'Undo the change to the history, or write a steps file.'];
 }
 
-function whyImpossible({ role, move }: RoundStep, abilities: Abilities): Reason | undefined {
+function whyImpossible(step: RoundStep, abilities: Abilities): Reason | undefined {
+  const { role, move } = step;
+  const ofNodes = whyNoSuchNodes(step, abilities);
+  if (ofNodes !== undefined) return ofNodes;
   const { name, takesBackend, whyNot } = definitionOf(move);
   if (role === 'backend' && !abilities.hasBackends) return ['the service has no backend', 'Choose another role.'];
   if (role === 'backend' && takesBackend) return undefined;
   return abilities.moves.includes(name) ? whyNot?.(move, abilities) : whyNoSuchMove(move, abilities);
+}
+
+function whyNoSuchNodes({ group, node, role, move }: RoundStep, { groups, nodes }: Abilities): Reason | undefined {
+  if (group === undefined && node === undefined) return undefined;
+  const { name, reaches } = definitionOf(move);
+  const field = group === undefined ? 'node' : 'group';
+  if (reaches === undefined) return [`the move \`${name}\` takes no \`${field}\``, 'Remove it.'];
+  if (role === 'backend') return ['a backend is in no group', 'Remove `group`.'];
+  if (node !== undefined && !nodes.includes(node))
+    return [`the service has no node \`${node}\``, `Use one of ${nodes.join(', ')}.`];
+  const position = groups.findIndex((one) => one.name === group || one.nodes.some((other) => other === node));
+  if (group !== undefined && position < 0) {
+    const names = groups.map((one) => one.name).join(', ');
+    return [`the service has no group \`${group}\``, names === '' ? 'Give it `groups`.' : `Use one of ${names}.`];
+  }
+  if (reaches === 'any group' || position <= 0) return undefined;
+  return [`the move \`${name}\` is only for the group \`${groups[0]?.name}\``, `Change or remove \`${field}\`.`];
 }
 
 function whyNoSuchMove(move: StoredMove, abilities: Abilities): Reason {

@@ -19,6 +19,7 @@ import type {
   NodeId,
   WorldKind,
 } from '../model/types.ts';
+import type { ReadState } from '../search/groups.ts';
 import type { Random } from '../util/random.ts';
 import type { Activities } from './activity.ts';
 import type { ReachedSite, SiteWatch } from './crash-sites.ts';
@@ -233,6 +234,8 @@ export interface Cluster {
   sleep(duration: Nanos): Promise<void>;
   /** Asks a node for its state. Resolves to `undefined` if the node is down, paused or does not answer in time. */
   inspect(node: NodeId): Promise<Inspection | undefined>;
+  /** Like `inspect`, with another way to read the state. Only present for containers and simulated programs. */
+  ask?(node: NodeId, read: ReadState): Promise<Json | undefined>;
   /** Whether a node that lost its data has recovered it. Only present if the target defines `hasCaughtUp`. */
   hasCaughtUp?(node: NodeId): Promise<boolean>;
   /**

@@ -32,7 +32,14 @@ const labels: { readonly [Name in Heading]: Labels<CountedItems[Name]> } = {
     },
   },
   watches: { title: 'watches', items: { withEvents: 'with events', silent: 'without events' } },
-  upgrades: { title: 'upgrades', items: { complete: 'of all nodes', rolledBack: 'rolled back at a node' } },
+  upgrades: {
+    title: 'upgrades',
+    items: {
+      complete: 'of all nodes',
+      partial: 'of only the nodes that may be stopped',
+      rolledBack: 'rolled back at a node',
+    },
+  },
   floods: { title: 'floods', items: { cutShort: 'cut short' } },
   stepsBegun: { title: 'steps begun' },
   stepsUnfired: { title: 'steps whose trigger did not fire' },

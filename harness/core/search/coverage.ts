@@ -16,7 +16,8 @@ export interface CountedItems {
   /** By node. */
   auditsAt: string;
   watches: 'withEvents' | 'silent';
-  upgrades: 'complete' | 'rolledBack';
+  /** `partial` has reached every node that the promises let the search stop. */
+  upgrades: 'complete' | 'partial' | 'rolledBack';
   members: 'new';
   floods: 'complete' | 'cutShort';
   /** These two by nemesis. */

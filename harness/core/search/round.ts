@@ -33,6 +33,10 @@ export type RoundStep = {
   /** The time between the trigger and the move. */
   readonly delayMs: number;
   readonly role: Role;
+  /** The group in which the role is looked for. Default: the first. */
+  readonly group?: string;
+  /** Takes the place of the role. Only a steps file has it. */
+  readonly node?: string;
   readonly move: StoredMove;
   /** Its place in a steps file. Absent if it was drawn. */
   readonly source?: { readonly file: string; readonly line: number };

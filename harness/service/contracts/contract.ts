@@ -3,6 +3,7 @@
 import type { ResolvedStub } from '../../core/model/stack/stub.ts';
 import type { ClientFactory, Pattern, Scenario, Workload } from '../../core/model/target.ts';
 import type { NodeId, WorldKind } from '../../core/model/types.ts';
+import type { NodeGroup } from '../../core/search/groups.ts';
 import type { ProgramDefinition } from '../client-program/definition.ts';
 import type { HttpOptions } from '../http/session.ts';
 import { mistake, preview } from '../mistakes.ts';
@@ -34,6 +35,8 @@ export interface ContractService {
   readonly worlds: readonly WorldKind[];
   readonly nodes: readonly NodeId[];
   readonly clientNodes: readonly NodeId[];
+  /** Default: none were given. */
+  readonly groups?: readonly NodeGroup[];
   /** Whether other containers or programs run beside `nodes`. */
   hasHelpers?(): boolean;
   readonly hasLeads: boolean;

@@ -31,7 +31,7 @@ import { networkFaults } from './faults/network-faults.ts';
 import { processFaults } from './faults/process-faults.ts';
 import type { ContainerNode } from './nodes/container-node.ts';
 import { requestNode } from './nodes/http.ts';
-import { createInspector } from './nodes/inspection.ts';
+import { createAsker, createInspector } from './nodes/inspection.ts';
 
 /** Commands such as a promotion take seconds on a busy host. */
 const controlTimeoutMs = 20_000;
@@ -129,6 +129,7 @@ export function createCluster(parts: ClusterParts): Cluster {
     now,
     sleep,
     inspect: (id) => inspect(id),
+    ask: createAsker(injector),
     ...caughtUp(target, ids, (id) => inspect(id)),
     inject,
     ...ofProcesses,

@@ -9,7 +9,7 @@ const sample = [
   'keyValue: rollBack is broken (always)',
   'keyValue: rollBack never works (always)',
   'log: deduplicates is broken (restart)',
-  'replication: toleratesRestart is broken (always)',
+  'replication: maxWritePause is broken (always)',
   'workload: compact is broken (upgrade)',
 ];
 const cases = brokenCases().filter((one) => sample.includes(titleOf(one)));

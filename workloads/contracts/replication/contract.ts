@@ -1,11 +1,14 @@
 /** The contract of mechanism M2. */
 
+import { xor } from 'es-toolkit';
 import { seconds } from '#harness/core/model/define';
+import type { NodeGroup } from '#harness/core/search/groups';
 import type { Contract } from '#harness/service/contracts/contract';
 import { mistake } from '#harness/service/mistakes';
 import { contractOf, type WithProgram } from '../parts/contract.ts';
 import { type ContractDefinition, type Given, needsOperation } from '../parts/definition.ts';
 import { flag } from '../parts/promises.ts';
+import { paddingFor } from '../parts/rows/padding.ts';
 import { rowOperations } from '../parts/rows/rows.ts';
 import { versionedRead } from '../parts/rows/versions.ts';
 import { generatedPattern } from '../parts/search.ts';
@@ -13,7 +16,7 @@ import { requireNeeds, requireNodes } from '../parts/validation.ts';
 import { cards } from './cards.ts';
 import { generated } from './generated.ts';
 import { model } from './model.ts';
-import { membersOf, type Promises, promises, type ReplicationOptions } from './options.ts';
+import { groupsIn, mayDisturbPrimary, membersOf, type Promises, promises, type ReplicationOptions } from './options.ts';
 import { recover } from './recovery.ts';
 import {
   lastCandidateBehind,
@@ -29,6 +32,7 @@ import { needsCopies, replicaCutOff, replicaRestarts } from './scenarios/replica
  * A key-value store with one primary and its replicas, synchronous or not, with automatic or manual failover. Partitions do not
  * affect helpers, so list whatever decides on a failover in `nodes`. A hook that throws is called again, up to five times in all.
  * A former primary comes back only with `rejoins` or `rejoin`. `repairsTornWrites` is tested on replicas.
+ * [Primaries and groups](deployments.md) says which faults the search lets overlap, and what may then be lost.
  *
  * Always checked: every replica ends with the primary's data, a read returns only what was written, and a write is lost only with
  * its primary and before every replica has it. Not checked: session guarantees, and a write that is applied twice.
@@ -53,11 +57,12 @@ export const definition: ContractDefinition<Promises> = {
   operations: {
     ...rowOperations,
     read: versionedRead,
+    write: { extras: (input) => ({ padding: paddingFor(input as number) }) },
     isPrimary: { isRead: true, returns: flag },
     readCopy: { ...versionedRead, isOptional: true },
     writeElsewhere: { isOptional: true },
   },
-  hooks: { promote: {}, rejoin: {}, switchover: {} },
+  hooks: { promote: {}, rejoin: {}, switchover: {}, maintain: { mayBeSeveral: true } },
   timeout: () => seconds(2),
   validate,
   model,
@@ -101,12 +106,25 @@ function validate(given: Given<Promises>): void {
       'List them in `clientNodes`, or in `members` if clients use a gateway.',
     );
   }
+  const [first] = groupsIn(given) as [NodeGroup];
+  if (xor(first.nodes, members).length > 0)
+    throw mistake(
+      `\`members\` differs from the first group, \`${first.name}\`.`,
+      'Remove `members`, and put them first.',
+    );
   if (made.rejoins && has('rejoin'))
     throw mistake('`replication` has both the promise `rejoins` and the hook `rejoin`.', 'Remove one of them.');
   requireNeeds('replication', given, {
     fenced: [needsFailover],
     rejoins: [needsFailover],
     rejoin: [needsFailover],
+    survives: [{ text: 'the promise `rejoins` if failovers are automatic', isMet: mayDisturbPrimary }],
+    maxWritePause: [
+      {
+        text: 'a `quorum` in the first of `groups` that leaves a replica to spare',
+        isMet: () => first.quorum < members.length,
+      },
+    ],
     maxStaleness: [needsCopies],
     othersServeWithin: [needsOperation('writeElsewhere')],
     writeElsewhere: [

@@ -1,5 +1,5 @@
-import { expect, it } from 'vitest';
-import { type Draft, fault, type historyOf, ok } from '#checkers/lib/history.fixture';
+import { describe, expect, it } from 'vitest';
+import { type Draft, fault, type historyOf, info, note, ok } from '#checkers/lib/history.fixture';
 import { milliseconds, seconds } from '#harness/core/model/define';
 import type { Json } from '#harness/core/model/types';
 import { createRandom } from '#harness/core/util/random';
@@ -72,4 +72,50 @@ it('lets no switchover lose a write, however many there are', () => {
     answerAt(12_000, 'read', null, 'n3'),
   ];
   expect(check({ operations, faults })).toEqual(['lost-write']);
+});
+
+describe('a primary that loses the writes of 2 s', () => {
+  const partsWith = (successor: string) => ({
+    faults: [fault('kill', ['n1'], 2500, 3000)],
+    operations: [
+      ...rolesAt(0, 'n1'),
+      writeAt(400, 1),
+      writeAt(2400, 2),
+      ...rolesAt(4000, successor),
+      answerAt(9000, 'read', null, successor),
+    ],
+  });
+  const slow = { catchUpWithin: seconds(3) };
+
+  it('may exceed a promised time only in a turmoil, in which `none` still holds', () => {
+    const events = [note('?', 'turmoil', true, 2499)];
+    const brief = { ...slow, maxLoss: seconds(1) };
+    expect(check(partsWith('n2'), brief)).toEqual(['lost-write']);
+    expect(check({ ...partsWith('n2'), events }, brief)).toEqual([]);
+    expect(check({ ...partsWith('n2'), events }, { ...slow, maxLoss: 0 })).toEqual(['lost-write']);
+    const ended = [note('?', 'turmoil', true, 10), note('?', 'turmoil', false, 20)];
+    expect(check({ ...partsWith('n2'), events: ended }, brief)).toEqual(['lost-write']);
+  });
+
+  it('breaks `survives` unless a replica took over', () => {
+    expect(check(partsWith('n1'), slow)).toEqual([]);
+    expect(check(partsWith('n1'), { ...slow, survives: 'kill' })).toEqual(['lost-write']);
+    expect(check(partsWith('n2'), { ...slow, survives: 'kill' })).toEqual([]);
+  });
+});
+
+it.each([
+  ['one replica is away', [['n3']], 200, ['unavailable']],
+  ['both replicas are away', [['n3'], ['n2']], 200, []],
+  ['the primary is cut off', [['n1']], 200, []],
+  ['only a few writes are sent', [['n3']], 1000, []],
+])('holds `maxWritePause` against writes that fail for 3 s while %s', (_, sides, everyMs, expected) => {
+  const failures = Array.from({ length: 3000 / everyMs }, (_, count) =>
+    info('write', count + 2, 200 + count * everyMs, 210 + count * everyMs, { key: 'k', node: 'n1' }),
+  );
+  const parts = {
+    faults: sides.map((side, position) => fault('partition', side, 100 + 500 * position, 3500)),
+    operations: [...rolesAt(0, 'n1'), writeAt(10, 1), ...failures, writeAt(3600, 100)],
+  };
+  expect(check(parts, { maxWritePause: seconds(2) })).toEqual(expected);
 });

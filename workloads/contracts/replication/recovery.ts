@@ -78,6 +78,6 @@ function needsOperator(history: History, { promises }: Given<Promises>): boolean
   return faultsOfPrimaries(history).some((fault) => {
     const wasReplaced = hasCall('promote', fault.from) || claims.some(({ calledAt }) => calledAt > fault.from);
     if (wasReplaced) return !isBack(fault.primary, fault.from) && !hasCall('switchover', fault.from, fault.primary);
-    return isCrash(fault) && !promises.toleratesRestart;
+    return isCrash(fault) && !promises.toleratesRestart && promises.survives === undefined;
   });
 }

@@ -3,12 +3,13 @@
 import type { History, Nanos, NodeId, Operation } from '#harness/core/model/types';
 import type { FaultChoice } from '../../search/faults.ts';
 import type { Generation } from '../../search/generation.ts';
-import { type Aim, type Means, untested } from '../../search/witnesses/aims.ts';
+import { type Aim, type Means, type RestartOfEach, untested } from '../../search/witnesses/aims.ts';
 import { hookSucceeded, operationCall, operationSucceeded } from '../../search/witnesses/calls.ts';
-import { partOf } from '../../search/witnesses/periods.ts';
 import { injected } from '../parts/history.ts';
 import { never } from '../parts/intervals.ts';
 import { faultsOfPrimaries, firstClaimsOf, primaryAt } from './rules/primaries.ts';
+import { isInTurmoil } from './rules/turmoil.ts';
+import { spareOutagesOf } from './rules/write-pause.ts';
 import type { ReplicaSet } from './scenarios/replica-set.ts';
 
 /** The order of the choices of the fault `failover`. */
@@ -22,21 +23,22 @@ export function promiseTestsOf(
   set: ReplicaSet,
   faults: readonly FaultChoice[],
   entry: () => NodeId,
-): Required<Pick<Generation, 'calls' | 'aims' | 'remarks'>> {
+): Required<Pick<Generation, 'calls' | 'aims' | 'restartOfEach' | 'remarks'>> {
   const { has, promises } = set;
   const hasFault = (kind: string): boolean => faults.some((choice) => choice.kind === kind);
   const ofFailover = [
     ...(['failoverWithin', 'fenced'] as const).filter((name) => promises[name]),
     ...['promote', 'writeElsewhere'].filter(has),
   ];
+  const needsRestart = promises.rejoins === true;
   const aims = [
+    ...(promises.maxWritePause === undefined ? [] : [{ ...spareReplica(set, promises.maxWritePause), needsRestart }]),
     ...(hasFault('restart') ? [restartOfPrimary] : []),
-    ...(has('delete') && promises.rejoins ? [deleteAfterRestarts(set)] : []),
     ...[
+      ...(hasFault('switchover') ? [{ ...hookSucceeded('switchover'), means: faultOf('switchover') }] : []),
       ...(hasFault('failover') ? failovers(set) : []),
       ...(hasFault(shardOutage) ? [writesElsewhere] : []),
-      ...(hasFault('switchover') ? [{ ...hookSucceeded('switchover'), means: faultOf('switchover') }] : []),
-    ].map((aim) => ({ ...aim, isLasting: !promises.rejoins })),
+    ].map((aim) => ({ ...aim, needsRestart, isLasting: !promises.rejoins })),
   ];
   async function deleteKey(): Promise<void> {
     const { key = '' } = await set.change(entry(), set.newKey(), false);
@@ -45,6 +47,7 @@ export function promiseTestsOf(
   return {
     calls: has('delete') ? [operationCall('delete', deleteKey, isDelete)] : [],
     aims,
+    restartOfEach: needsRestart ? restartOfEach(set) : undefined,
     remarks: (hasFault('failover') ? [] : ofFailover).map(
       (name) => `only the scripted scenarios test \`${name}\`, because a former primary has no way to rejoin`,
     ),
@@ -57,21 +60,33 @@ const faultOf = (kind: string): Means => ({ do: 'fault', kind });
 
 const writesElsewhere: Aim = { ...operationSucceeded('writeElsewhere'), means: faultOf(shardOutage) };
 
-/** No fault hits all members at once. So each replica restarts, and one of them then takes over from a killed primary. */
-function deleteAfterRestarts({ members }: ReplicaSet): Aim {
-  const restarts = members.slice(1).map((_, choice): Means => ({ do: 'fault', kind: 'kill', choice }));
-  const { isSeenIn } = operationSucceeded('delete', isDelete);
+/** Each replica restarts, and one of them then takes over from a killed primary. */
+function restartOfEach({ members }: ReplicaSet): RestartOfEach {
+  const after = members.slice(1).map((_, choice): Means => ({ do: 'fault', kind: 'kill', choice }));
+  function completedIn(history: History): Nanos {
+    const kills = injected(history, 'kill');
+    return Math.max(...members.map((member) => kills.find(({ nodes }) => nodes.includes(member))?.until ?? never));
+  }
   return {
-    name: 'delete after restarts',
-    means: { do: 'call-each', after: [...restarts, { do: 'fault', kind: 'failover', choice: 0 }] },
-    isSeenIn(history) {
-      const kills = injected(history, 'kill');
-      const restartOf = (member: NodeId): Nanos => kills.find(({ nodes }) => nodes.includes(member))?.until ?? never;
-      return isSeenIn(partOf(history, { from: Math.max(...members.map(restartOf)), to: never }));
-    },
-    lackIn: () => 'no `delete` succeeded after each member had restarted',
+    name: 'restart of each member',
+    means: { do: 'fault', kind: 'failover', choice: 0, after },
+    completedIn,
+    isSeenIn: (history) => completedIn(history) < never,
+    lackIn: () => 'not each member was restarted',
   };
 }
+
+const spareReplica = (set: ReplicaSet, longestPause: Nanos): Aim => ({
+  name: 'maxWritePause',
+  means: faultOf('partition'),
+  isSeenIn: (history) =>
+    spareOutagesOf(history, set).some(({ faults, writes }) =>
+      faults.some(({ from, until }) =>
+        writes.some(({ calledAt }) => from + longestPause < calledAt && calledAt < until),
+      ),
+    ),
+  lackIn: () => untested('maxWritePause', 'no spare node was away for that long while clients wrote'),
+});
 
 const restartOfPrimary: Aim = {
   name: 'toleratesRestart',
@@ -81,20 +96,29 @@ const restartOfPrimary: Aim = {
 };
 
 /** `maxLoss`, `failoverWithin`, `fenced`, `rejoins` and the hooks `promote` and `rejoin` are all about these two. */
-const failovers = ({ promises }: ReplicaSet): Aim[] =>
+const failovers = (set: ReplicaSet): Aim[] =>
   lossesOfPrimary.map((nemesis, choice) => ({
     name: `failover after ${nemesis}`,
     means: { do: 'fault', kind: 'failover', choice },
-    isSeenIn: (history) => hasFailedOver(history, nemesis),
+    isSeenIn: (history) => hasFailedOver(set, history, nemesis),
     lackIn: () =>
       nemesis === 'kill'
-        ? untested(promises.failoverWithin ? 'failoverWithin' : 'maxLoss', 'no replica took over from a killed primary')
-        : untested(promises.fenced ? 'fenced' : 'maxLoss', 'no replica took over from a primary that was cut off'),
+        ? untested(
+            set.promises.failoverWithin ? 'failoverWithin' : 'maxLoss',
+            'no replica took over from a killed primary',
+          )
+        : untested(set.promises.fenced ? 'fenced' : 'maxLoss', 'no replica took over from a primary that was cut off'),
   }));
 
-function hasFailedOver(history: History, nemesis: string): boolean {
-  const claims = firstClaimsOf(history);
-  return faultsOfPrimaries(history).some(
-    (fault) => fault.nemesis === nemesis && primaryAt(claims, fault.until) !== fault.primary,
+/** A failover in a turmoil is not timed, and so tests less. The primary may have been found before this part of the history. */
+function hasFailedOver({ soFar }: ReplicaSet, history: History, nemesis: string): boolean {
+  const whole = soFar();
+  const claims = firstClaimsOf(whole);
+  return faultsOfPrimaries(whole).some(
+    (fault) =>
+      history.faults.some(({ id }) => id === fault.id) &&
+      fault.nemesis === nemesis &&
+      primaryAt(claims, fault.until) !== fault.primary &&
+      !isInTurmoil(whole, fault.from),
   );
 }

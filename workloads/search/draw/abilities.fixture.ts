@@ -14,6 +14,8 @@ export const fewAbilities: Abilities = {
   hasBackends: false,
   isReplicated: true,
   electsLeader: false,
+  groups: [],
+  nodes: ['n1', 'n2', 'n3'],
   crashes: [],
   damages: [],
   upgradedNodes: 0,

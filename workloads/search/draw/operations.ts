@@ -54,8 +54,13 @@ const rollingUpgrades: RoundKind = {
         onceServed(upTo(2), role, { do: 'upgrade', back }),
         ...sometimes(swarm, faultShare, ...swarm.anySteps(), onceServed(0, 'all', { do: 'return' })),
       ]);
+    // Only a restart shows whether the new release can read what it has written.
+    const restart = (): Draft[] =>
+      moves.includes('restart')
+        ? sometimes(swarm, 0.75, onceServed(upTo(2), 'all', { do: 'restart', by: 'kill' }))
+        : [];
     if (!toleratesRollback || random.chance(0.6))
-      return [...roll(upgradedNodes, false), { ...silence, delayMs: upTo(4) }];
+      return [...roll(upgradedNodes, false), ...restart(), { ...silence, delayMs: upTo(4) }];
     const count = random.int(1, Math.max(1, upgradedNodes - 1));
     return [...roll(count, false), ...roll(count, true)];
   },

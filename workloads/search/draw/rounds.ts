@@ -7,6 +7,7 @@ import { pickOrLeastTried, weighted } from '../draws.ts';
 import { burst } from '../load.ts';
 import type { Wanted } from '../witnesses/witnesses.ts';
 import { faultKinds, faultsOfPrimary, longOutages, lostPrimaries, singleFaults } from './faults.ts';
+import { acrossGroups } from './groups.ts';
 import { interruptions } from './interruptions.ts';
 import type { RoundKind } from './kind.ts';
 import { busyAbsences, operationKinds } from './operations.ts';
@@ -126,7 +127,7 @@ function createDrawer(given: Abilities, random: Random): (kind: RoundKind) => Ro
   return (kind) => {
     const turn = turns.get(kind) ?? drawStream(random);
     turns.set(kind, turn + 1);
-    const drafts = kind.draw(drawSwarm(abilities, random), turn);
+    const drafts = acrossGroups(kind.draw(drawSwarm(abilities, random), turn), abilities, random);
     return {
       kind: kind.name,
       stream: drawStream(random),

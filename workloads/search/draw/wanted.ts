@@ -43,8 +43,7 @@ const rollback: RoundKind = {
 
 function kindsOf(means: Means): RoundKind[] {
   if (means.do === 'roll-back') return [kindFor(means), rollback];
-  const earlier = means.do === 'call-each' ? (means.after ?? []) : [];
-  return [...earlier, means].map(kindFor);
+  return [...(means.after ?? []), means].map(kindFor);
 }
 
 /** The rounds for each means, stage after stage. */
@@ -58,11 +57,12 @@ export function kindsFor(wanted: readonly Wanted[]): RoundKind[] {
   return [...ofStage('old'), ...(upgraded.length > 0 ? [plainUpgrade, ...upgraded] : []), ...ofStage('last')];
 }
 
-/** Those that are missing, and the restart that the old release may need before them. */
+/** Those that are missing, and the restart that they may need before them. */
 export function stillWanted({ wanted, tried }: Abilities, seen = tried.witnesses ?? {}): Wanted[] {
   const missing = wanted.filter(({ id }) => !seen[id]);
-  const hasOld = missing.some(({ stage }) => stage === 'old');
-  return wanted.filter((one) => missing.includes(one) || (hasOld && one.id === 'survives'));
+  return wanted.filter(
+    (one) => missing.includes(one) || (one.isRestart && missing.some(({ stage }) => stage === one.stage)),
+  );
 }
 
 /** A witness that does not come, as of a hook that always fails, must not take the whole search. */

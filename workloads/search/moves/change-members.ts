@@ -24,6 +24,7 @@ export const changeMembers: MoveDefinition<'change-members', typeof fields> = {
     ),
   ],
   inMixedFaults: { weight: 2, draw: () => ({ role: 'leader', fields: {} }) },
+  reaches: 'first group',
   play,
 };
 

@@ -1,10 +1,11 @@
 /** Drops some of the messages of a node. */
 
 import { z } from 'zod';
+import { searchedNodes } from '../generation.ts';
 import { type MoveContext, presentNodes, without } from '../play/state.ts';
 import type { FieldsOf, MoveDefinition } from './definition.ts';
-import { electingReplicas } from './needs.ts';
-import { undisturbedNode } from './parts/outages.ts';
+import { ledReplicas } from './needs.ts';
+import { mayLoseLinks, undisturbedNode } from './parts/outages.ts';
 
 const fields = {
   /** `deaf` drops what the node receives, `mute` what it sends, and `link` what it exchanges with one other node. */
@@ -15,19 +16,21 @@ type Move = FieldsOf<typeof fields>;
 export const cut: MoveDefinition<'cut', typeof fields> = {
   name: 'cut',
   fields,
-  needs: [electingReplicas],
+  needs: [ledReplicas],
   nemeses: ['partition'],
   inMixedFaults: {
     weight: 1,
     draw: ({ random }, role) => ({ role, fields: { what: random.pick(fields.what.options) } }),
   },
+  reaches: 'any group',
   play,
 };
 
 async function play(context: MoveContext, { what }: Move): Promise<void> {
   const { round, search, random, tell } = context;
   const node = undisturbedNode(context);
-  const [other] = random.shuffle(without(presentNodes(round), [node]));
+  const peers = presentNodes(round, search.generation.replicas && searchedNodes(search.generation.replicas));
+  const [other] = random.shuffle(without(peers, [node]).filter((peer) => mayLoseLinks(search, peer)));
   if (node === undefined || other === undefined) return;
   const isLink = what === 'link';
   const fault = await search.tryInject(

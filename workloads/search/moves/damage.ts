@@ -10,7 +10,7 @@ import type { Random } from '#harness/core/util/random';
 import { catchUpTimeout, type Replicas } from '../generation.ts';
 import { makeLead } from '../play/handover.ts';
 import { readAt, servesReads } from '../play/reading.ts';
-import { type MoveContext, majorityOf, type PlayState, type RoundState, without } from '../play/state.ts';
+import { type MoveContext, type PlayState, quorumOf, type RoundState, without } from '../play/state.ts';
 import { describeLeaving, nameOf } from '../play/words.ts';
 import { hasExited } from '../play/writes/duty.ts';
 import { tryWrite } from '../play/writes/try-write.ts';
@@ -33,6 +33,7 @@ export const damage: MoveDefinition<'damage', typeof fields> = {
   ],
   whyNot: ({ by }, { damages }) => unlessAmong(by, damages, 'promise to survive'),
   goal: { rounds: 'damaged replicas' },
+  reaches: 'first group',
   play,
 };
 
@@ -109,7 +110,7 @@ async function awaitCatchUp(round: RoundState, replicas: Replicas, node: NodeId)
   if (leader === undefined) await search.sleep(timeout);
 
   // Reads prove little, because the node may forward them. But a bare majority that includes it needs it to write.
-  const spare = without(replicas.nodes(), [node, leader]).slice(0, replicas.nodes().length - majorityOf(search));
+  const spare = without(replicas.nodes(), [node, leader]).slice(0, replicas.nodes().length - quorumOf(search));
   const cutting = describeLeaving(search, spare, 'partition');
   search.note(stepNote, { text: `To see that ${node} has caught up, ${cutting} for one write.` });
   const cuts = await cutOff(round, spare);

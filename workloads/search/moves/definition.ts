@@ -22,6 +22,8 @@ export interface MoveDefinition<Name extends string = string, Shape extends z.Zo
   readonly causes?: 'nothing' | 'single fault';
   /** It tests nothing by itself, and is not made if there is nothing to do. So it needs no witness in a steps file. */
   readonly isAuxiliary?: true;
+  /** The groups among whose nodes the step may choose. Default: it takes no nodes from the step. */
+  readonly reaches?: 'first group' | 'any group';
   /** With the role `backend`, it has no needs. */
   readonly takesBackend?: true;
   /** Why this service cannot take these fields. Default: it takes all. */

@@ -44,12 +44,17 @@ async function play({ round, search, tell }: MoveContext, { kind, choice, tears 
   await round.disruptions.end(round.disruptions.active);
   const before = soFar().faults.length;
   const chosen = generation.faults.filter((one) => one.kind === kind)[choice];
-  const fault = await chosen?.inject(tears === false && search.cluster.simulatesPrograms ? { tears: 'no' } : {});
+  function tellFaults(): void {
+    const injected = soFar()
+      .faults.slice(before)
+      .filter(({ nemesis, skipped }) => skipped === undefined && nemesis !== hookFault);
+    if (injected.length > 0) tell(`one fault begins (${kind}): ${injected.map(({ what }) => what).join('; ')}`);
+  }
+  // A failover that never ends gives up, and its story needs the fault most.
+  const fault = await chosen
+    ?.inject(tears === false && search.cluster.simulatesPrograms ? { tears: 'no' } : {})
+    .finally(tellFaults);
   if (chosen?.endsRun) search.endedBecause ??= `the service need not go on after the fault \`${kind}\``;
-  const injected = soFar()
-    .faults.slice(before)
-    .filter(({ nemesis, skipped }) => skipped === undefined && nemesis !== hookFault);
-  if (injected.length > 0) tell(`one fault begins (${kind}): ${injected.map(({ what }) => what).join('; ')}`);
   if (fault === undefined) return;
   round.disruptions.add({ kind: 'own', nemesis: kind, nodes: [], end: 'that fault ends', heal: fault.heal });
   const length = generation.replicas?.shortestPartition;

@@ -5,13 +5,13 @@ import type { Fault } from '#harness/core/model/types';
 import type { MoveContext } from '../play/state.ts';
 import { nameOf } from '../play/words.ts';
 import type { MoveDefinition } from './definition.ts';
-import { electingReplicas, worldWith } from './needs.ts';
+import { ledReplicas, worldWith } from './needs.ts';
 import { canLeave } from './parts/outages.ts';
 
 export const hangDisk: MoveDefinition<'hang-disk'> = {
   name: 'hang-disk',
   fields: {},
-  needs: [electingReplicas, worldWith('disk-slow', 'a `dataFolder`')],
+  needs: [ledReplicas, worldWith('disk-slow', 'a `dataFolder`')],
   nemeses: ['disk-slow'],
   inMixedFaults: { weight: 1, draw: (_, role) => ({ role, fields: {} }) },
   goal: { rounds: 'hanging disks' },
@@ -20,6 +20,7 @@ export const hangDisk: MoveDefinition<'hang-disk'> = {
     countIn: countHeldSyncs,
     lackAt: (place) => `the hanging disk on ${place} held no sync: give its round a \`rate\``,
   },
+  reaches: 'any group',
   play,
 };
 

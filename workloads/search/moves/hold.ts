@@ -16,6 +16,7 @@ export const hold: MoveDefinition<'hold'> = {
   goal: { rounds: 'delayed messages', capability: 'hold' },
   // Held messages come with dozens of reads, and often only keep the node away.
   cheaper: () => ({ move: { do: 'leave', by: 'partition', othersReturn: false }, gain: 1.5 }),
+  reaches: 'any group',
   play,
 };
 

@@ -22,6 +22,7 @@ export const hook: MoveDefinition<'hook', typeof fields> = {
     weight: 2,
     draw: (swarm, role) => ({ role: swarm.random.pick<Role>(['leader', role]), fields: { name: drawHook(swarm) } }),
   },
+  reaches: 'first group',
   play,
 };
 

@@ -3,16 +3,15 @@
 import { z } from 'zod';
 import type { NodeId } from '#harness/core/model/types';
 import type { Disruption } from '../play/disruptions.ts';
-import { surplusOf } from '../play/roles.ts';
-import { type MoveContext, majorityOf, presentNodes, replicaNodes, without } from '../play/state.ts';
+import { groupWith, type MoveContext, presentNodes, surplusOf, without } from '../play/state.ts';
 import { describeEnds, describeLeaving } from '../play/words.ts';
 import { crashField, type FieldsOf, type MoveDefinition, unlessAmong } from './definition.ts';
 import { replicas } from './needs.ts';
-import { allowedNemesis, canLeave, cutOff, takeAway } from './parts/outages.ts';
+import { allowedNemesis, canLeave, cutOff, leavingTogether, takeAway } from './parts/outages.ts';
 
 const fields = {
   by: z.enum(['partition', 'pause', 'stop', ...crashField.options]),
-  /** Link faults end, and the nodes away longest return if more than a minority would be away. */
+  /** Link faults end, and the nodes away longest return if their group would lack its quorum. */
   othersReturn: z.boolean().default(false),
 };
 type Move = FieldsOf<typeof fields>;
@@ -29,6 +28,7 @@ export const leave: MoveDefinition<'leave', typeof fields> = {
   },
   goal: { rounds: 'overlapping outages', capability: 'cut' },
   plainer: (move) => (move.othersReturn ? { ...move, do: 'leave', othersReturn: false } : undefined),
+  reaches: 'any group',
   play,
 };
 
@@ -39,7 +39,7 @@ async function play(context: MoveContext, move: Move): Promise<void> {
   const { round, search, tell } = context;
   const { disruptions } = round;
   const by = allowedNemesis(context, move.by);
-  const chosen = context.nodes.filter((node) => canLeave(round, node, by));
+  const chosen = leavingTogether(round, context.nodes, by);
   if (chosen.length === 0) return;
   const companions = by === 'partition' && chosen.length === 1 ? companionsOf(context) : [];
   const nodes = [...chosen, ...companions];
@@ -56,6 +56,7 @@ async function play(context: MoveContext, move: Move): Promise<void> {
 
 function companionsOf({ round, search, nodes, random }: MoveContext): NodeId[] {
   if (!random.chance(withCompanionsShare)) return [];
-  const others = without(presentNodes(round), nodes).filter((node) => canLeave(round, node, 'partition'));
-  return random.shuffle(others).slice(0, Math.max(0, replicaNodes(search).length - majorityOf(search) - 1));
+  const group = groupWith(search, nodes[0]);
+  const others = without(presentNodes(round, group.nodes), nodes).filter((node) => canLeave(round, node, 'partition'));
+  return random.shuffle(others).slice(0, Math.max(0, group.nodes.length - group.quorum - 1));
 }

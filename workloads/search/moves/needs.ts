@@ -23,9 +23,10 @@ export const ofReplicas = (text: string, isMet: Need['isMet']): Need => ({ text,
 
 export const replicas = ofReplicas('replicas', ({ isReplicated }) => isReplicated);
 
-export const electingReplicas = ofReplicas(
-  'replicas that elect a leader',
-  ({ isReplicated, electsLeader }) => isReplicated && electsLeader,
+export const ledReplicas = ofReplicas(
+  'replicas with a leader or a primary',
+  ({ isReplicated, electsLeader, generation }) =>
+    isReplicated && (electsLeader || generation.replicas?.primary !== undefined),
 );
 
 export const crashingReplicas = ofReplicas('replicas and `survives`', ({ crashes }) => crashes.length > 0);

@@ -1,10 +1,10 @@
-/** Crashes all nodes, and starts all but one again. */
+/** Crashes all nodes of a group, and starts all but one again. */
 
-import { type MoveContext, replicaNodes } from '../play/state.ts';
+import { groupWith, type MoveContext } from '../play/state.ts';
 import { describeLeaving } from '../play/words.ts';
 import { crashField, type FieldsOf, type MoveDefinition, unlessAmong } from './definition.ts';
 import { crashingReplicas } from './needs.ts';
-import { allowedNemesis, canLeave, endDisruptions, isCrash, takeAway } from './parts/outages.ts';
+import { allowedNemesis, endDisruptions, isCrash, leavingTogether, takeAway } from './parts/outages.ts';
 
 const fields = { by: crashField };
 type Move = FieldsOf<typeof fields>;
@@ -19,6 +19,7 @@ export const restartWithout: MoveDefinition<'restart-without', typeof fields> = 
     draw: ({ random, abilities }) => ({ role: 'leader', fields: { by: random.pick(abilities.crashes) } }),
   },
   plainer: ({ by }) => ({ do: 'restart', by }),
+  reaches: 'any group',
   play,
 };
 
@@ -30,7 +31,7 @@ async function play(context: MoveContext, move: Move): Promise<void> {
     tell,
   } = context;
   const by = allowedNemesis(context, move.by);
-  const nodes = replicaNodes(search).filter((node) => canLeave(round, node, by));
+  const nodes = leavingTogether(round, groupWith(search, last).nodes, by);
   if (last === undefined || !nodes.includes(last) || !isCrash(by)) return;
   tell(`${describeLeaving(search, nodes, by)}, and all but ${last} return`);
   const crashes = await takeAway(round, nodes, by);

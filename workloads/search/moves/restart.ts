@@ -5,7 +5,7 @@ import type { MoveContext } from '../play/state.ts';
 import { describeLeaving } from '../play/words.ts';
 import { crashField, type FieldsOf, type MoveDefinition, unlessAmong } from './definition.ts';
 import { crashingReplicas } from './needs.ts';
-import { allowedNemesis, canLeave, endDisruptions, isCrash, takeAway } from './parts/outages.ts';
+import { allowedNemesis, endDisruptions, isCrash, leavingTogether, takeAway } from './parts/outages.ts';
 
 const fields = { by: crashField };
 type Move = FieldsOf<typeof fields>;
@@ -24,13 +24,14 @@ export const restart: MoveDefinition<'restart', typeof fields> = {
       fields: { by: random.pick(abilities.crashes) },
     }),
   },
+  reaches: 'any group',
   play,
 };
 
 async function play(context: MoveContext, move: Move): Promise<void> {
   const { round, search, tell } = context;
   const by = allowedNemesis(context, move.by);
-  const nodes = context.nodes.filter((node) => canLeave(round, node, by));
+  const nodes = leavingTogether(round, context.nodes, by);
   if (nodes.length === 0 || !isCrash(by)) return;
   tell(`${describeLeaving(search, nodes, by)}, and ${nodes.length === 1 ? 'starts' : 'start'} again`);
   await endDisruptions(round, await takeAway(round, nodes, by));

@@ -17,13 +17,13 @@ export const comeBack: MoveDefinition<'return'> = {
     weight: 1,
     draw: ({ random }) => ({ role: random.pick<Role>(['longest-away', 'all']), fields: {} }),
   },
+  reaches: 'any group',
   play,
 };
 
 async function play({ round, search, step, nodes, tell }: MoveContext): Promise<void> {
-  const ending = round.disruptions.active.filter(
-    (one) => step.role === 'all' || one.nodes.some((node) => nodes.includes(node)),
-  );
+  const healsAll = step.role === 'all' && step.group === undefined;
+  const ending = round.disruptions.active.filter((one) => healsAll || one.nodes.some((node) => nodes.includes(node)));
   if (ending.length === 0) return;
   // After any other trigger, the moment matters.
   if (step.trigger.on === 'time' && search.generation.watches !== undefined)

@@ -12,6 +12,7 @@ export const roll: MoveDefinition<'roll'> = {
   needs: [{ text: 'nodes that survive a kill', isMet: ({ stoppedNodes }) => stoppedNodes > 0 }],
   nemeses: ['stop'],
   goal: { rounds: 'rolling restarts' },
+  reaches: 'any group',
   play,
 };
 

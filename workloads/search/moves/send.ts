@@ -29,6 +29,7 @@ export const send: MoveDefinition<'send', typeof fields> = {
   },
   cheaper: ({ what, count }) =>
     count > 1 ? { move: { do: 'send', what, count: Math.ceil(count / 3) }, gain: 0.5 } : undefined,
+  reaches: 'first group',
   play,
 };
 

@@ -4,18 +4,19 @@ import type { Role } from '#harness/core/search/round';
 import type { MoveContext } from '../play/state.ts';
 import { nameOf } from '../play/words.ts';
 import type { MoveDefinition } from './definition.ts';
-import { electingReplicas, worldWith } from './needs.ts';
+import { ledReplicas, worldWith } from './needs.ts';
 import { undisturbedNode } from './parts/outages.ts';
 
 export const stall: MoveDefinition<'stall'> = {
   name: 'stall',
   fields: {},
-  needs: [electingReplicas, worldWith('stall', 'a world that can stall connections')],
+  needs: [ledReplicas, worldWith('stall', 'a world that can stall connections')],
   nemeses: ['stall'],
   inMixedFaults: {
     weight: 4,
     draw: ({ random }, role) => ({ role: random.pick<Role>(['follower', role]), fields: {} }),
   },
+  reaches: 'any group',
   play,
 };
 

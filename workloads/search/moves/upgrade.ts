@@ -21,6 +21,7 @@ export const upgrade: MoveDefinition<'upgrade', typeof fields> = {
   nemeses: ['stop'],
   whyNot: ({ back }, { toleratesRollback }) =>
     back && !toleratesRollback ? ['`back` needs `toleratesRollback`', 'Promise that.'] : undefined,
+  reaches: 'any group',
   play,
 };
 
@@ -41,7 +42,8 @@ async function play(context: MoveContext, { back }: Move): Promise<void> {
   await search.cluster.redeployment?.apply?.(node, [...changesOf(search, node)]);
   await endDisruptions(round, outages);
   if (isComplete()) {
-    search.tally.count('upgrades', 'complete');
+    const isOfAll = search.cluster.nodes.every((one) => changesOf(search, one).has('upgrade'));
+    search.tally.count('upgrades', isOfAll ? 'complete' : 'partial');
     search.releases.complete(search.now());
   }
   if (back) search.tally.count('upgrades', 'rolledBack');

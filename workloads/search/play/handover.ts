@@ -3,7 +3,7 @@
 import type { Nanos, NodeId } from '#harness/core/model/types';
 import { stepNote } from '#harness/core/search/round';
 import { cutOff } from '../moves/parts/outages.ts';
-import { majorityOf, type PlayState, type RoundState, replicaNodes, without } from './state.ts';
+import { type PlayState, quorumOf, type RoundState, replicaNodes, without } from './state.ts';
 import { describeLeaving, nameOf } from './words.ts';
 import { awaitWrite } from './writes/await-write.ts';
 
@@ -38,7 +38,7 @@ async function askToHandOver({ search }: RoundState, leader: NodeId, node: NodeI
 async function leaveOnlyItCurrent(round: RoundState, leader: NodeId, node: NodeId): Promise<void> {
   const { search, disruptions } = round;
   const all = replicaNodes(search);
-  const minority = all.length - majorityOf(search);
+  const minority = all.length - quorumOf(search);
   if (minority === 0) return;
   const others = without(all, [leader, node]);
   const behind = others.slice(0, minority);

@@ -100,3 +100,15 @@ export function followLeaders({ cluster, soFar, now, sleep, observe }: StepContr
     },
   };
 }
+
+/** For a contract that finds its primary by itself. */
+export function followPrimary({ within }: StepControls, primary: () => NodeId): Leaders {
+  const among = (nodes: readonly NodeId[]): NodeId | undefined => nodes.find((node) => node === primary());
+  return {
+    among,
+    awaitAmong: (nodes, limit) => within(limit, () => among(nodes)),
+    suspect() {},
+    changesSince: () => [],
+    forget() {},
+  };
+}

@@ -5,6 +5,7 @@ import { milliseconds, seconds } from '#harness/core/model/define';
 import type { NodeId, Operation } from '#harness/core/model/types';
 import type { Round } from '#harness/core/search/round';
 import { createRandom, type Random } from '#harness/core/util/random';
+import type { RandomHook } from '../background.ts';
 import { someOf } from '../draws.ts';
 import { defaultClients } from '../generation.ts';
 import type { PlayState } from './state.ts';
@@ -68,15 +69,17 @@ export function startLoad(
         track(sendAs(random.pick([...freeClients])));
     }
   }
+  /** A hook may begin while another one runs. */
   async function callHooks(everyMs: number): Promise<void> {
     const draws = random.split('hooks');
     const chosen = someOf(draws, hooks);
+    const running = new Set<RandomHook>();
     while (isRunning && chosen.length > 0) {
       await sleep(draws.exponential(milliseconds(everyMs)));
-      if (!isRunning) return;
-      const call = draws.pick(chosen)();
-      track(call);
-      await Promise.allSettled([call]);
+      const hook = draws.pick(chosen);
+      if (!isRunning || running.has(hook)) continue;
+      running.add(hook);
+      track(hook().finally(() => running.delete(hook)));
     }
   }
   if (rate > 0) void sendAtRate();

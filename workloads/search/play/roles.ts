@@ -1,19 +1,46 @@
-/** Finds the nodes that have a role. If it is not known who has it, any node that is present takes its place. */
+/** Finds the nodes that have a role in a group. If it is not known who has it, any node that is present takes its place. */
 
 import type { NodeId } from '#harness/core/model/types';
-import type { Role } from '#harness/core/search/round';
+import { majorityAmong, type NodeGroup } from '#harness/core/search/groups';
+import type { RoundStep } from '#harness/core/search/round';
 import type { Random } from '#harness/core/util/random';
-import { majorityOf, type PlayState, presentNodes, type RoundState, replicaNodes, without } from './state.ts';
+import { searchedNodes } from '../generation.ts';
+import { definitionOf } from '../moves.ts';
+import {
+  firstGroup,
+  type PlayState,
+  presentNodes,
+  type RoundState,
+  supporters,
+  supporterWith,
+  surplusOf,
+  without,
+} from './state.ts';
 
 /** @param cause the node at which the step's trigger fired */
-export function nodesWith(round: RoundState, role: Role, cause: NodeId | undefined, random: Random): readonly NodeId[] {
-  const { search, disruptions, lastNodes } = round;
-  const all = replicaNodes(search);
-  const present = random.shuffle(presentNodes(round));
-  const leader = search.leaders.among(present);
+export async function nodesOfStep(
+  round: RoundState,
+  step: RoundStep,
+  cause: NodeId | undefined,
+  random: Random,
+): Promise<readonly NodeId[]> {
+  const { search, disruptions } = round;
+  const { replicas, backends = [] } = search.generation;
+  if (step.node !== undefined)
+    return (replicas === undefined ? search.cluster.nodes : searchedNodes(replicas)).filter((one) => one === step.node);
+  const group = supporters(search).find(({ name }) => name === step.group) ?? firstGroup(search);
+  const present = random.shuffle(presentNodes(round, group.nodes));
+  const leader =
+    group.leader === undefined ? search.leaders.among(present) : await askForLeader(search, group.leader, present);
   const orAny = (node: NodeId | undefined): NodeId[] =>
     node !== undefined && present.includes(node) ? [node] : present.slice(0, 1);
-  switch (role) {
+  /** Earlier steps may have hit other groups. */
+  const isEligible = (node: NodeId): boolean =>
+    step.group === undefined
+      ? definitionOf(step.move).reaches === 'any group' || supporterWith(search, node) === undefined
+      : group.nodes.includes(node);
+  const lastNodes = round.lastNodes.filter(isEligible);
+  switch (step.role) {
     case 'leader':
       return orAny(leader ?? cause);
     case 'cause':
@@ -21,24 +48,34 @@ export function nodesWith(round: RoundState, role: Role, cause: NodeId | undefin
     case 'follower':
       return without(present, [leader]).slice(0, 1);
     case 'followers':
-      return without(present, [leader]).slice(0, majorityOf(search));
+      return without(present, [leader]).slice(0, majorityAmong(group.nodes));
     case 'any':
       return present.slice(0, 1);
     case 'all':
-      return all;
+      return group.nodes;
     case 'same':
       return lastNodes.length > 0 ? lastNodes : orAny(leader);
     case 'last-returned':
-      return orAny(disruptions.returned.at(-1));
+      return orAny(disruptions.returned.findLast(isEligible));
     case 'longest-away':
-      return surplusOf(search, disruptions.away);
+      return surplusOf(search, disruptions.away).filter(isEligible);
     case 'backend':
-      return random.shuffle(search.generation.backends ?? []).slice(0, 1);
+      return random.shuffle(backends).slice(0, 1);
   }
 }
 
-/** Lists the first nodes of `away` that must return so that only a minority stays away. One node may always stay. */
-export function surplusOf(search: PlayState, away: readonly NodeId[]): NodeId[] {
-  const mayStay = Math.max(1, replicaNodes(search).length - majorityOf(search));
-  return away.slice(0, Math.max(0, away.length - mayStay));
+/** The node that claims the latest term. */
+async function askForLeader(
+  { cluster }: PlayState,
+  { inspect, leads }: NonNullable<NodeGroup['leader']>,
+  nodes: readonly NodeId[],
+): Promise<NodeId | undefined> {
+  const claims = await Promise.all(
+    nodes.map(async (node) => {
+      const state = await cluster.ask?.(node, inspect);
+      const claim = state === undefined ? undefined : leads(state);
+      return claim === undefined ? [] : [{ node, term: claim.term }];
+    }),
+  );
+  return claims.flat().sort((a, b) => b.term - a.term)[0]?.node;
 }

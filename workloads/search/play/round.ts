@@ -11,7 +11,7 @@ import { definitionOf } from '../moves.ts';
 import { Disruptions } from './disruptions.ts';
 import { endRound } from './endings/end-round.ts';
 import { startLoad } from './load.ts';
-import { nodesWith } from './roles.ts';
+import { nodesOfStep } from './roles.ts';
 import type { MoveContext, PlayState, RoundState } from './state.ts';
 import { awaitTrigger, type Firing } from './triggers.ts';
 import { awaitEvents } from './watch-checks.ts';
@@ -68,7 +68,7 @@ async function playStep(round: RoundState, step: RoundStep): Promise<boolean> {
     firing,
     firing === undefined ? search.now() - round.lastMoveAt : milliseconds(delayMs),
   );
-  const nodes = nodesWith(round, role, firing?.node, random.split('role'));
+  const nodes = await nodesOfStep(round, step, firing?.node, random.split('role'));
   assert(new Set(nodes).size === nodes.length, 'a role names each node once');
   let isMade = false;
   function tell(clause: string, hook?: string): void {

@@ -3,10 +3,11 @@
 import type { ContainerChangeName } from '#harness/core/model/stack/container';
 import type { InjectedFault, StepControls } from '#harness/core/model/steps';
 import type { Nanos, NodeId } from '#harness/core/model/types';
+import { majorityAmong, type NodeGroup } from '#harness/core/search/groups';
 import type { RoundStep } from '#harness/core/search/round';
 import type { Random } from '#harness/core/util/random';
 import type { Tally } from '../coverage.ts';
-import type { Generation } from '../generation.ts';
+import { type Generation, supportersOf } from '../generation.ts';
 import type { SiteSearch } from '../moves/parts/crash-sites.ts';
 import type { Releases } from '../witnesses/periods.ts';
 import type { WrittenSteps } from '../witnesses/written-steps.ts';
@@ -91,10 +92,27 @@ export interface MoveContext {
 
 export const replicaNodes = ({ generation }: PlayState): readonly NodeId[] => generation.replicas?.nodes() ?? [];
 
-/** The replicas that are neither away nor known to be removed. */
-export function presentNodes({ search, disruptions: { away }, removals }: RoundState): NodeId[] {
-  const removed = removals.filter(({ isCertain }) => isCertain).map(({ node }) => node);
-  return without(replicaNodes(search), [...away, ...removed]);
+type Group = Omit<NodeGroup, 'name'>;
+
+/** The group that keeps the data, as far as its nodes may be taken away now. */
+export function firstGroup(search: PlayState): Group {
+  const nodes = replicaNodes(search);
+  const given = search.generation.replicas?.groups?.[0];
+  return { ...given, nodes, quorum: Math.min(nodes.length, given?.quorum ?? majorityAmong(nodes)) };
+}
+
+export const supporters = ({ generation }: PlayState): readonly NodeGroup[] => supportersOf(generation.replicas);
+
+export const supporterWith = (search: PlayState, node: NodeId | undefined): NodeGroup | undefined =>
+  supporters(search).find(({ nodes }) => nodes.some((one) => one === node));
+
+export const groupWith = (search: PlayState, node: NodeId | undefined): Group =>
+  supporterWith(search, node) ?? firstGroup(search);
+
+/** The nodes that are neither away nor known to be removed. Default: among the replicas. */
+export function presentNodes(round: RoundState, among = replicaNodes(round.search)): NodeId[] {
+  const removed = round.removals.filter(({ isCertain }) => isCertain).map(({ node }) => node);
+  return without(among, [...round.disruptions.away, ...removed]);
 }
 
 export const removedNodes = ({ removals }: RoundState): NodeId[] => removals.map(({ node }) => node);
@@ -102,4 +120,13 @@ export const removedNodes = ({ removals }: RoundState): NodeId[] => removals.map
 export const without = (nodes: readonly NodeId[], others: readonly (NodeId | undefined)[]): NodeId[] =>
   nodes.filter((node) => !others.includes(node));
 
-export const majorityOf = (search: PlayState): number => Math.floor(replicaNodes(search).length / 2) + 1;
+export const quorumOf = (search: PlayState): number => firstGroup(search).quorum;
+
+/** Lists the first nodes of `away` that must return so that each group has its quorum. One node of each may always stay. */
+export function surplusOf(search: PlayState, away: readonly NodeId[]): NodeId[] {
+  return [undefined, ...supporters(search)].flatMap((supporter) => {
+    const { nodes, quorum } = supporter ?? firstGroup(search);
+    const own = away.filter((node) => supporterWith(search, node) === supporter);
+    return own.slice(0, Math.max(0, own.length - Math.max(1, nodes.length - quorum)));
+  });
+}

@@ -4,7 +4,7 @@ import type { NodeActivity } from '#harness/core/faults/activity';
 import type { NodeId } from '#harness/core/model/types';
 import type { Trigger } from '#harness/core/search/round';
 import type { Random } from '#harness/core/util/random';
-import { majorityOf, type PlayState, presentNodes, type RoundState } from './state.ts';
+import { type PlayState, presentNodes, quorumOf, type RoundState } from './state.ts';
 import { awaitWriteAndAskAbsent } from './writes/await-write.ts';
 
 export interface Firing {
@@ -34,8 +34,12 @@ export async function awaitTrigger(round: RoundState, trigger: Trigger, random: 
       return write && { node: write.node, clause: `${write.node} acknowledges a write` };
     }
     case 'leader': {
-      const reactions = present.length < majorityOf(search) ? 1 : timeouts.leader;
-      const node = await search.leaders.awaitAmong(present, reactions * search.generation.reactsWithin);
+      const { reactsWithin, replicas } = search.generation;
+      const election = Math.max(timeouts.leader * reactsWithin, replicas?.failsOverWithin ?? 0);
+      const node = await search.leaders.awaitAmong(
+        present,
+        present.length < quorumOf(search) ? reactsWithin : election,
+      );
       return node === undefined ? undefined : { node, clause: `${node} leads` };
     }
     case 'line':

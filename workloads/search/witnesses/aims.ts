@@ -6,7 +6,7 @@
 import { isOk } from '#harness/core/measure/outcomes';
 import { injectedFaults } from '#harness/core/measure/phases';
 import type { StepControls } from '#harness/core/model/steps';
-import type { Fault, History } from '#harness/core/model/types';
+import type { Fault, History, Nanos } from '#harness/core/model/types';
 import { canInject, type FaultChoice } from '../faults.ts';
 import type { Generation } from '../generation.ts';
 import type { Damage } from '../moves/parts/damages.ts';
@@ -28,21 +28,26 @@ export interface Aim {
   lackIn(history: History): string;
 }
 
-/** The round that brings an aim about. */
-export type Means =
-  /** Default for `choice`: any. */
-  | { readonly do: 'fault'; readonly kind: string; readonly hitsAll?: boolean; readonly choice?: number }
+/** Restarts one node after another. A primary that was not upgraded thereby also gives way to one that was. */
+export interface RestartOfEach extends Aim {
+  completedIn(history: History): Nanos;
+}
+
+/** The round that brings an aim about. `after` lists the rounds that come first. */
+export type Means = { readonly after?: readonly Means[] } & (
+  | /** Default for `choice`: any. */
+  { readonly do: 'fault'; readonly kind: string; readonly hitsAll?: boolean; readonly choice?: number }
   | { readonly do: 'damage'; readonly by: Damage }
-  /** `after`: the rounds that come first. Default: none. */
-  | { readonly do: 'call-each'; readonly after?: readonly Means[] }
-  | { readonly do: 'change-members' | 'roll-back' };
+  | { readonly do: 'call-each' | 'change-members' | 'roll-back' }
+);
 
 /** In the order in which they are tried. */
 export function aimsOf(controls: StepControls, generation: Generation): Aim[] {
   const crash = crashAim(controls, generation);
-  const needsRestart = crash?.means?.do === 'fault' && crash.means.hitsAll === true;
+  const restart = restartOfEachIn(controls, generation);
+  const needsRestart = restartsAll(crash) || restart !== undefined;
   return [
-    ...(crash === undefined ? [] : [crash]),
+    ...[crash ?? [], restart ?? []].flat(),
     ...callsOf(controls, generation).map((call): Aim => ({ ...call, means: { do: 'call-each' }, needsRestart })),
     ...(generation.aims ?? []),
     ...aimsOfFaults(controls, generation),
@@ -50,6 +55,11 @@ export function aimsOf(controls: StepControls, generation: Generation): Aim[] {
     ...aimsOfMembers(generation).map((aim) => ({ ...aim, needsRestart })),
   ];
 }
+
+const restartsAll = (crash: Aim | undefined): boolean => crash?.means?.do === 'fault' && crash.means.hitsAll === true;
+
+export const restartOfEachIn = (controls: StepControls, generation: Generation): RestartOfEach | undefined =>
+  restartsAll(crashAim(controls, generation)) ? undefined : generation.restartOfEach;
 
 /** An aim that a contract's rule measures under one kind of its faults. The rule has the name of the promise. */
 export const measuredUnder = ({ rules }: StepControls, promise: string, kind: string, situation: string): Aim => ({

@@ -6,7 +6,7 @@ import { type Witness, witnessOf } from '#harness/core/test/witnesses';
 import type { Generation } from '../generation.ts';
 import { nodesToUpgrade } from '../moves/parts/redeploy.ts';
 import type { PlayState } from '../play/state.ts';
-import { type Aim, aimsOf, type Means, untested } from './aims.ts';
+import { type Aim, aimsOf, type Means, restartOfEachIn, untested } from './aims.ts';
 import { describeFailedHook, hookOutcomesIn } from './calls.ts';
 import { firstRestartOfAll, partOf } from './periods.ts';
 
@@ -18,6 +18,8 @@ export interface Wanted {
   readonly id: string;
   readonly stage: Stage;
   readonly means: Means;
+  /** Other aims of its stage count only after it. */
+  readonly isRestart?: boolean;
 }
 
 interface StagedAim {
@@ -42,8 +44,10 @@ function stagedAimsOf(controls: StepControls, generation: Generation): StagedAim
 }
 
 export function wantedBy(controls: StepControls, generation: Generation): Wanted[] {
-  const wanted = stagedAimsOf(controls, generation).flatMap(({ id, stage, aim: { means } }) =>
-    means === undefined ? [] : { id, stage, means },
+  const wanted = stagedAimsOf(controls, generation).flatMap(({ id, stage, aim }) =>
+    aim.means === undefined
+      ? []
+      : { id, stage, means: aim.means, isRestart: id === 'survives' || aim === generation.restartOfEach },
   );
   const rollsBack = controls.cluster.redeployment?.toleratesRollback && nodesToUpgrade(controls, generation).length > 0;
   return rollsBack ? [...wanted, { id: 'toleratesRollback', stage: 'old', means: { do: 'roll-back' } }] : wanted;
@@ -83,11 +87,15 @@ function witnessesOfHooks({ soFar }: PlayState): Witness[] {
   );
 }
 
-function witnessOfAim({ soFar, releases }: PlayState, { id, stage, aim }: StagedAim): Witness {
+function witnessOfAim(search: PlayState, { id, stage, aim }: StagedAim): Witness {
+  const { soFar, releases, generation } = search;
   const history = soFar();
-  const from = aim.needsRestart ? firstRestartOfAll(history) : 0;
-  const period = { old: { from, to: releases.oldUntil }, new: releases.upgraded, last: always }[stage];
-  const part = partOf(history, period ?? { from: 0, to: 0 });
+  const period = { old: { from: 0, to: releases.oldUntil }, new: releases.upgraded, last: always }[stage];
+  const ofStage = partOf(history, period ?? { from: 0, to: 0 });
+  // An upgrade of all nodes restarts them too.
+  const restartIn =
+    restartOfEachIn(search, generation)?.completedIn ?? (stage === 'old' ? firstRestartOfAll : undefined);
+  const part = aim.needsRestart && restartIn ? partOf(ofStage, { ...always, from: restartIn(ofStage) }) : ofStage;
   const when = stage === 'new' ? 'in the new release, ' : aim.needsRestart ? 'after a restart, ' : '';
   if (aim.isSeenIn(part)) return { id, lack: `${when}${aim.lackIn(part)}`, seen: 1 };
   return { id, lack: aim.isSeenIn(history) ? `${when}${aim.lackIn(part)}` : aim.lackIn(history), seen: 0 };
@@ -111,7 +119,7 @@ function witnessesOfService(search: PlayState): Witness[] {
       id: 'upgrade',
       isNamed: changes.includes('upgrade'),
       lack: `there was no upgrade of all nodes${ofUpgrade}`,
-      count: tally.of('upgrades', 'complete'),
+      count: tally.of('upgrades', 'complete') + tally.of('upgrades', 'partial'),
     },
     {
       id: 'toleratesRollback',

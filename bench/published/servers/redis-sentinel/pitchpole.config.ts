@@ -10,6 +10,7 @@ export default only(
     name: 'service',
     nodes: [...three, ...sentinels],
     clientNodes: three,
+    groups: { redis: { nodes: three, quorum: 1 }, sentinels: { nodes: sentinels, electionTimeout: '2s' } },
     container: (node) => ({ ...started(import.meta.url, 6379)(node), image: 'redis:7' }),
     async assemble(addresses) {
       const views = await Promise.all(sentinels.map((node) => command(String(addresses[node]), 'info', 'sentinel')));
@@ -20,7 +21,10 @@ export default only(
       catchUpWithin: '30s',
       maxLoss: 'unbounded',
       failoverWithin: '30s',
+      electionTimeout: '2s',
+      maxWritePause: '2s',
       rejoins: true,
+      survives: 'kill',
       client,
     }),
   }),

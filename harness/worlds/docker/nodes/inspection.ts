@@ -1,7 +1,7 @@
 /** Reads a node's state. The result is undefined if the node does not respond in time. */
 
 import { setTimeout as pause } from 'node:timers/promises';
-import { type Inspection, progressMetric } from '#harness/core/faults/cluster';
+import { type Cluster, type Inspection, progressMetric } from '#harness/core/faults/cluster';
 import type { System } from '#harness/core/model/target';
 import { isSystem } from '#harness/core/model/target-kinds';
 import type { Json, NodeId } from '#harness/core/model/types';
@@ -11,8 +11,10 @@ import type { ClusterParts, Injector } from '../faults/injector.ts';
 import type { ContainerNode } from './container-node.ts';
 import { isServed } from './ports.ts';
 
+const usualTimeoutMs = 1000;
+
 export function createInspector({ target, isBehind }: ClusterParts, { nodeOf, publishedPort, report }: Injector) {
-  return async (id: NodeId, timeoutMs = 1000): Promise<Inspection | undefined> => {
+  return async (id: NodeId, timeoutMs = usualTimeoutMs): Promise<Inspection | undefined> => {
     const node = nodeOf(id);
     let state: Json;
     let metrics: Readonly<Record<string, number>> = {};
@@ -36,6 +38,16 @@ export function createInspector({ target, isBehind }: ClusterParts, { nodeOf, pu
     return { state, metrics: { ...metrics, ...progress }, ...defined({ leads }) };
   };
 }
+
+export const createAsker =
+  ({ nodeOf, publishedPort }: Injector): NonNullable<Cluster['ask']> =>
+  async (id, read) => {
+    const node = nodeOf(id);
+    const port = publishedPort(node);
+    if (!node.running() || port === undefined) return undefined;
+    const state = read(`127.0.0.1:${port}`, id).catch(() => undefined);
+    return Promise.race([state, pause(usualTimeoutMs, undefined, { ref: false })]);
+  };
 
 /** A system without an `inspect` hook has an empty state as long as it is ready. */
 async function stateOf({ inspect, ready }: System, id: NodeId, port: number): Promise<Json> {

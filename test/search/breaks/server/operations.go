@@ -76,6 +76,9 @@ func perform(request Request) (any, error) {
 		}
 		return query(request), nil
 	case "write":
+		if breaks("maxWritePause") && slices.ContainsFunc(peers, isSilent) {
+			return nil, errUnknown
+		}
 		if breaksSometimes(name) || breaks("toleratesClockJumps") && isBeforeLastChange() {
 			return nil, nil
 		}

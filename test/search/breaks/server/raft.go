@@ -154,6 +154,10 @@ func isGroupNew() bool {
 	return true
 }
 
+func isSilent(peer string) bool {
+	return time.Since(answeredAt[peer]) > leastTimeout
+}
+
 func hasQuorum() bool {
 	count := 1
 	for _, peer := range peers {

@@ -23,6 +23,13 @@ export function unpadded(text: string): string {
   return `a damaged text of ${counted(text.length, 'character')} (${text.slice(0, 12)}…)`;
 }
 
+/** Filler for a value. Each order of magnitude up to 100 KB is rarer than the one before, so most records stay small. */
+export function paddingFor(value: number): string {
+  noise ??= drawNoise();
+  const length = Math.floor((2 * maxPadding) ** (createRandom(value).unit() ** 2));
+  return noise.slice(-length);
+}
+
 function drawNoise(): string {
   const random = createRandom(1);
   return Array.from({ length: 2 * maxPadding }, () => random.pick(letters)).join('');

@@ -108,8 +108,11 @@ export const writtenValues = breaches({
 
 const missedAtEnd = (history: History): Operation[] => lastReadsOf(history).flatMap(({ missed }) => missed);
 
-/** @param lostIn gives the writes that count as lost, which has another limit */
-export const staleReads = (atMost: Nanos | undefined, lostIn = missedAtEnd): Checker =>
+/**
+ * @param lostIn gives the writes that count as lost, which has another limit
+ * @param readsIn gives the reads to which the limit applies
+ */
+export const staleReads = (atMost: Nanos | undefined, lostIn = missedAtEnd, readsIn = readsOf): Checker =>
   limit({
     promise: 'maxStaleness',
     atMost,
@@ -117,7 +120,7 @@ export const staleReads = (atMost: Nanos | undefined, lostIn = missedAtEnd): Che
     anomaly: 'stale-read',
     measure(history) {
       const lost = new Set(lostIn(history));
-      return readsOf(history).map((read) => {
+      return readsIn(history).map((read) => {
         const [write, to] = [read.missed.find((one) => !lost.has(one)), read.calledAt];
         if (write === undefined) return { from: to, to, value: 0, seen: 'no read was stale' };
         const [from, operations] = [acknowledgedAt(write), [write.index, read.index]];

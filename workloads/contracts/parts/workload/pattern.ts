@@ -57,7 +57,14 @@ export function workloadPattern(service: SearchedService, load: Scenario): Omit<
         ...survivedCrashes(promises),
         ...(promises.toleratesClockJumps ? ['clock'] : []),
       ],
-      run: (controls) => searchWorkload(controls, { promises, hooks: service.hooks, scenario, recoverWithin }),
+      run: (controls) =>
+        searchWorkload(controls, {
+          promises,
+          hooks: service.hooks,
+          groups: service.groups ?? [],
+          scenario,
+          recoverWithin,
+        }),
       recover: repeatFailedReads,
       pacesWorkload: true,
       isOpenEnded: true,

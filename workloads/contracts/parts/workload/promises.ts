@@ -17,7 +17,14 @@ export const workloadPromises = z.object({
 export type Promises = z.output<typeof workloadPromises>;
 
 /** @throws HarnessError for a promise or a hook that is invalid, or that needs another */
-export function promisesOf({ promises: given, hooks, nodes, clientNodes }: SearchedService): Promises {
+export function promisesOf({
+  promises: given,
+  hooks,
+  nodes: all,
+  clientNodes,
+  groups = [],
+}: SearchedService): Promises {
+  const nodes = groups[0]?.nodes ?? all;
   const promises = readPromises('`defineService`', workloadPromises, { ...given });
   const hasTimeout = promises.electionTimeout !== undefined;
   if (clientNodes.length > 1 && !hasTimeout) {
@@ -26,6 +33,8 @@ export function promisesOf({ promises: given, hooks, nodes, clientNodes }: Searc
       "Give the longest time for which the nodes wait for a silent one, such as `electionTimeout: '2s'`.",
     );
   }
+  if (groups.length > 0 && !hasTimeout)
+    throw mistake('`groups` needs the `electionTimeout` of the service.', 'Add that, or remove `groups`.');
   function requireFor(names: readonly string[], need: string, isMet: boolean): void {
     const name = names.find((one) => hooks.includes(one) || Reflect.get(promises, one) === true);
     if (name !== undefined && !isMet) throw mistake(`\`${name}\` needs ${need}.`, `Add that, or remove \`${name}\`.`);

@@ -4,8 +4,9 @@ import { formatDuration } from '#harness/core/measure/format';
 import { milliseconds } from '#harness/core/model/define';
 import type { StepControls } from '#harness/core/model/steps';
 import type { Scenario } from '#harness/core/model/target';
-import type { History, Nanos } from '#harness/core/model/types';
+import type { History, Nanos, NodeId } from '#harness/core/model/types';
 import { abstained, type Checker } from '#harness/core/model/verdict';
+import type { NodeGroup } from '#harness/core/search/groups';
 import { assert } from '#harness/core/util/errors';
 import { hookAction, memberHooks } from '#harness/service/hooks';
 import { type FaultChoice, isolating, onEach, survivedCrashes, unpromisedCrashes } from '#workloads/search/faults';
@@ -23,6 +24,7 @@ import { type Requests, requestsOf } from './requests.ts';
 interface Given {
   readonly promises: Promises;
   readonly hooks: readonly string[];
+  readonly groups: readonly NodeGroup[];
   readonly scenario: Scenario;
   readonly recoverWithin: Nanos;
 }
@@ -105,23 +107,27 @@ function singleFaults(controls: StepControls, promises: Promises): FaultChoice[]
 
 function replicasOf(
   controls: StepControls,
-  { promises, hooks }: Given,
+  { promises, hooks, groups }: Given,
   { readers, readNewest, audit, write }: Requests & Reading,
   electionTimeout: Nanos,
 ): Replicas {
   const { cluster, clientNodes } = controls;
+  const members = groups[0]?.nodes ?? cluster.nodes;
+  const takesWrites = (node: NodeId, present: readonly NodeId[]): boolean =>
+    present.includes(node) || !members.includes(node);
   return {
     readers,
     readNewest,
     audit,
-    nodes: () => cluster.nodes,
+    nodes: () => members,
+    groups,
     crashes: () => survivedCrashes(promises),
     damages: promisedDamages(promises),
     unpromised: [...unpromisedCrashes(promises), ...unpromisedDamages(promises)],
     shortestPartition: 2 * electionTimeout,
     electsLeader: true,
     servesWithin: 4 * electionTimeout,
-    writeAt: (nodes) => clientNodes.filter((node) => nodes.includes(node)).map(write),
+    writeAt: (nodes) => clientNodes.filter((node) => takesWrites(node, nodes)).map(write),
     floodAt: write,
     hooks,
   };

@@ -1,4 +1,5 @@
 /** For how long a connected replica differed from its primary. */
+
 import { precedes } from '#harness/core/history/precedes';
 import { formatDuration } from '#harness/core/measure/format';
 import type { History, Nanos, Operation } from '#harness/core/model/types';
@@ -11,6 +12,7 @@ import { limit, type Measurement, noiseOf, transitMargin } from '../../parts/lim
 import { acknowledgedAt, describeRead, lastFaultChange } from '../../parts/rows/reads.ts';
 import { faultsAndHooksOf, isActive, isHook } from '../../parts/rows/timeline.ts';
 import type { Promises } from '../options.ts';
+import { timeToSettle } from './turmoil.ts';
 
 /** TCP doubles its pause between retransmissions, so a connection may stay silent for as long again as it was cut. */
 export const backoffOf = ({ faults }: History): Nanos =>
@@ -19,18 +21,18 @@ export const backoffOf = ({ faults }: History): Nanos =>
     0,
   );
 
-export const catchUp = ({ catchUpWithin }: Promises): Checker =>
+export const catchUp = (promises: Promises): Checker =>
   limit({
     promise: 'catchUpWithin',
-    atMost: catchUpWithin,
+    atMost: promises.catchUpWithin,
     margin: transitMargin,
     unit: 'time',
     anomaly: 'not-converged',
-    measure: differencesOf,
+    measure: (history) => differencesOf(history, promises),
   });
 
 /** A copy counts if the primary had one other value both before and after it was read. */
-function differencesOf(history: History): Measurement[] {
+function differencesOf(history: History, promises: Promises): Measurement[] {
   const atPrimary = history.operations.filter((one) => one.action === 'write' || (one.action === 'read' && isOk(one)));
   const byKey = groupBy(atPrimary, ({ key }) => key);
   const unchangedSince = firstReadsOfValues(byKey.values());
@@ -50,7 +52,7 @@ function differencesOf(history: History): Measurement[] {
     const disturbs = (fault: Injected): boolean =>
       isHook(fault) || fault.from > before.calledAt || (fault.nodes.includes(copy.node) && !fault.options.between);
     if (faults.some((fault) => isActive(fault, to) && disturbs(fault))) return [];
-    const from = Math.max(acknowledgedAt(before), lastFaultChange(history, to));
+    const from = Math.max(acknowledgedAt(before), lastFaultChange(history, to) + timeToSettle(history, to, promises));
     if (from >= to) return [];
     const seen = `${describeRead(copy)} when the primary had had ${output} for ${formatDuration(to - from)}`;
     const noise = noiseOf(history, { from, to }) + backoff;

@@ -1,4 +1,5 @@
 /** Which writes were lost, whether a failover explains that, and whether two primaries acknowledged writes at once. */
+
 import { precedes } from '#harness/core/history/precedes';
 import { counted, formatDuration } from '#harness/core/measure/format';
 import type { History, Nanos, NodeId, Operation } from '#harness/core/model/types';
@@ -21,6 +22,7 @@ import { faultsAndHooksOf, faultsOf, isActive, isHook, overlaps } from '../../pa
 import type { Promises } from '../options.ts';
 import { backoffOf } from './catch-up.ts';
 import { faultsOfPrimaries, firstClaimsOf, primaryAt } from './primaries.ts';
+import { isInTurmoil } from './turmoil.ts';
 
 interface Loss {
   readonly write: Operation;
@@ -45,8 +47,9 @@ export const lostWrites = (promises: Promises, members: readonly NodeId[]): Chec
     if (losses.length === 0 && lastReadsOf(history).some(({ missed }) => missed.length > 0))
       return unknown('maxLoss', 'a write was missing, but was not read again at the primary after `catchUpWithin`');
     const atMost = promises.maxLoss === 'unbounded' ? undefined : promises.maxLoss;
-    const measure = () =>
-      losses.length === 0 ? [{ from: 0, to: 0, value: 0, seen: lost }] : spansOf(history, losses, lost);
+    const timed = losses.filter(({ read }) => !isInTurmoil(history, read.calledAt));
+    const measure = (): Measurement[] =>
+      timed.length === 0 ? [{ from: 0, to: 0, value: 0, seen: lost }] : spansOf(history, timed, lost);
     return limit({ promise: 'maxLoss', atMost, unit: 'time', anomaly: 'lost-write', measure }).check(history);
   },
 });
@@ -91,7 +94,7 @@ export function lossesOf(history: History, { catchUpWithin }: Promises, members:
 /** Returns a function that says why a write may not have been lost by a time, or undefined if a failover can explain that. */
 function safetyIn(
   history: History,
-  { maxLoss, catchUpWithin }: Promises,
+  { maxLoss, catchUpWithin, survives }: Promises,
 ): (write: Operation, by: Nanos) => string | undefined {
   const claims = firstClaimsOf(history);
   const all = faultsAndHooksOf(history);
@@ -107,6 +110,8 @@ function safetyIn(
     const seenBy = all.find((fault) => !isHook(fault) && fault.from > by)?.from ?? Number.POSITIVE_INFINITY;
     const takeovers = calledIn(claims.slice(1), { from: exposed.from, to: seenBy });
     if (claims.length > 0 && takeovers.length === 0 && failures.length === 0) return 'the primary never failed';
+    if (claims.length > 0 && takeovers.length === 0 && survives !== undefined)
+      return `no replica took over, and \`survives\` is '${survives}'`;
     // A switchover that had to be repeated may have ended in a failover.
     const switchovers = faults.filter(({ options }) => options.action === 'switchover');
     const isPlanned =
@@ -176,7 +181,7 @@ function takeoversIn(history: History, promises: Promises, members: readonly Nod
   const partitions = faultsOf(history).filter(({ nemesis }) => nemesis === 'partition');
   return claims.flatMap(({ node: former }, position) => {
     const claim = claims[position + 1];
-    if (claim === undefined) return [];
+    if (claim === undefined || isInTurmoil(history, claim.calledAt)) return [];
     const reign = { from: acknowledgedAt(claim), to: claims[position + 2]?.calledAt ?? Number.POSITIVE_INFINITY };
     const first = calledIn(keptWrites, reign).find(({ node }) => node !== former);
     const cuts = partitions.filter((cut) => isActive(cut, claim.calledAt));

@@ -1,4 +1,5 @@
 /** Which member was the primary when, as `isPrimary` shows it, and how long a failover took. */
+
 import { formatDuration } from '#harness/core/measure/format';
 import type { History, Nanos, NodeId, Operation } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
@@ -8,6 +9,7 @@ import { endOfHold, type Injected, isOk, successesOf } from '../../parts/history
 import { limit, type Measurement, noiseOf } from '../../parts/limits.ts';
 import { faultsOf, hooksOf, isActive, isCrash } from '../../parts/rows/timeline.ts';
 import type { Promises } from '../options.ts';
+import { isInTurmoil } from './turmoil.ts';
 
 /** The first claim of each primary, in order. A former primary that only keeps claiming does not take over again. */
 export function firstClaimsOf(history: History): Operation[] {
@@ -48,7 +50,7 @@ export const failoverTime = ({ promises, has }: Given<Promises>): Checker =>
     anomaly: 'slow-failover',
     measure: (history) =>
       faultsOfPrimaries(history)
-        .filter(isCrash)
+        .filter((fault) => isCrash(fault) && !isInTurmoil(history, fault.from))
         .flatMap((crash) => outageAfter(history, crash, has('promote')) ?? []),
   });
 

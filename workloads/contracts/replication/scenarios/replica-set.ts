@@ -1,4 +1,5 @@
 /** What all replication scenarios share: finding the primary, writing to it, and comparing every copy with it. */
+
 import { counted } from '#harness/core/measure/format';
 import { milliseconds, seconds } from '#harness/core/model/define';
 import type { StepControls } from '#harness/core/model/steps';
@@ -13,6 +14,7 @@ import { tryOut } from '../../parts/try-out.ts';
 import { canReadCopies, membersOf, type Promises } from '../options.ts';
 import { backoffOf } from '../rules/catch-up.ts';
 import { lossesOf } from '../rules/losses.ts';
+import { timeToSettle } from '../rules/turmoil.ts';
 
 export interface ReplicaSet extends Rows, Given<Promises> {
   readonly members: readonly NodeId[];
@@ -199,7 +201,8 @@ export async function compare(set: ReplicaSet, among: readonly NodeId[], keys: r
       missed.some(({ index }) => !lost.has(index)) ? [key] : [],
     );
     open = [...new Set([...differing, ...missing])];
-    const allowed = promises.catchUpWithin + transitMargin + (differing.length > 0 ? backoffOf(history) : 0);
+    const delay = differing.length > 0 ? backoffOf(history) + timeToSettle(history, to, promises) : 0;
+    const allowed = promises.catchUpWithin + transitMargin + delay;
     if (from !== undefined && to - from > allowed + noiseOf(history, { from, to })) break;
   }
   const where = copies.length > 1 ? `compared on ${copies.toSorted().join(', ')}` : 'read back';

@@ -111,8 +111,11 @@ function nemesesOf(controls: StepControls, crashes: Crashes): string[] {
 const mustNotTear = ({ cluster }: StepControls, crashes: Crashes): boolean =>
   cluster.world === 'sim' && !crashes.nemeses().includes('torn-write');
 
-const targetsOf = ({ crashes, watched, ledger }: SiteSearch): string[] =>
-  crashes.targets().filter((target) => !watched.has(target) || ledger.hasSites(target));
+const targetsOf = ({ generation, crashes, watched, ledger }: SiteSearch): string[] =>
+  crashes
+    .targets()
+    .filter((target) => !watched.has(target) || ledger.hasSites(target))
+    .filter((target) => generation.replicas?.allows?.(target, 'kill', true) ?? true);
 
 /** Crashes a node at the next site, perhaps again while it recovers, and waits until it serves. */
 export async function crashAtSite(search: SiteSearch, controls: SiteControls): Promise<void> {

@@ -3,7 +3,7 @@
 import type { JsonObject, NodeId } from '#harness/core/model/types';
 import { aimedAt, canInject } from '../../faults.ts';
 import type { Disruption } from '../../play/disruptions.ts';
-import type { MoveContext, RoundState } from '../../play/state.ts';
+import type { MoveContext, PlayState, RoundState } from '../../play/state.ts';
 
 /** Cuts the nodes off from the others, but not from each other. */
 export const cutOff = (round: RoundState, side: readonly NodeId[]): Promise<Disruption[]> =>
@@ -57,8 +57,16 @@ export async function endDisruptions(round: RoundState, ending: readonly Disrupt
 
 export const isCrash = (nemesis: string): boolean => ['kill', 'power', 'stop'].includes(nemesis);
 
+const isAllowed = ({ generation }: PlayState, node: NodeId, by: string, isAlone = true): boolean =>
+  generation.replicas?.allows?.(node, by, isAlone) ?? true;
+
+/** Those of the nodes that the nemesis can take away at the same time. */
+export const leavingTogether = (round: RoundState, nodes: readonly NodeId[], by: string): NodeId[] =>
+  nodes.filter((node) => canLeave(round, node, by) && isAllowed(round.search, node, by, nodes.length === 1));
+
 /** Whether the nemesis can take the node away now. A process takes only one pause or crash at a time. */
-export function canLeave({ disruptions, removals }: RoundState, node: NodeId, by: string): boolean {
+export function canLeave({ search, disruptions, removals }: RoundState, node: NodeId, by: string): boolean {
+  if (!isAllowed(search, node, by)) return false;
   if (removals.some((removal) => removal.node === node && removal.down !== undefined)) return false;
   if (by === 'partition')
     return !disruptions.away.includes(node) && !disruptions.at(node).some(({ nemesis }) => isCrash(nemesis));
@@ -69,13 +77,16 @@ export function canLeave({ disruptions, removals }: RoundState, node: NodeId, by
  * Returns `by` if that nemesis is allowed now, and otherwise `kill` or `pause`. The promises may have changed since the
  * step was stored, or may depend on earlier faults.
  */
-export function allowedNemesis({ search, step }: MoveContext, by: string): string {
+export function allowedNemesis({ search, step, nodes }: MoveContext, by: string): string {
   if (!isCrash(by) || step.role === 'backend') return by;
+  if (!nodes.some((node) => isAllowed(search, node, by))) return 'pause';
   const crashes = search.generation.replicas?.crashes() ?? [];
   // A node that does not stop in time is killed.
   if (by === 'stop' && crashes.includes('kill') && canInject(search, by)) return by;
   return [by, 'kill'].find((crash) => crashes.includes(crash) && canInject(search, crash)) ?? 'pause';
 }
 
-export const undisturbedNode = ({ round, nodes }: MoveContext): NodeId | undefined =>
-  nodes.find((node) => round.disruptions.at(node).length === 0);
+export const mayLoseLinks = (search: PlayState, node: NodeId): boolean => isAllowed(search, node, 'partition');
+
+export const undisturbedNode = ({ round, search, nodes }: MoveContext): NodeId | undefined =>
+  nodes.find((node) => round.disruptions.at(node).length === 0 && mayLoseLinks(search, node));

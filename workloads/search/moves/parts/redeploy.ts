@@ -5,6 +5,7 @@ import type { InjectedFault } from '#harness/core/model/steps';
 import type { NodeId } from '#harness/core/model/types';
 import type { Generation } from '../../generation.ts';
 import type { PlayState } from '../../play/state.ts';
+import { rolledNodes } from './stops.ts';
 
 export const returnsEmpty = ({ cluster }: Pick<PlayState, 'cluster'>): boolean =>
   cluster.redeployment?.changes.includes('newMember') === true && cluster.redeployment.apply !== undefined;
@@ -17,7 +18,7 @@ export function nodesToUpgrade(
   const { redeployment } = cluster;
   const isPossible = redeployment?.changes.includes('upgrade') && redeployment.apply !== undefined;
   if (!isPossible || !(replicas?.crashes() ?? crashes.nemeses()).includes('kill')) return [];
-  return replicas?.nodes() ?? cluster.nodes;
+  return replicas === undefined ? cluster.nodes : rolledNodes(replicas);
 }
 
 /**

@@ -2,10 +2,18 @@
 
 import { lastChangeOf } from '#harness/core/measure/deaths';
 import type { Nanos, NodeId } from '#harness/core/model/types';
-import { majorityOf, type PlayState, presentNodes, type RoundState, removedNodes, without } from '../state.ts';
+import {
+  type PlayState,
+  presentNodes,
+  quorumOf,
+  type RoundState,
+  removedNodes,
+  supporters,
+  without,
+} from '../state.ts';
 
 export type Duty =
-  /** They are too few to elect a leader. */
+  /** They are too few to elect a leader, or a group that supports them lacks its quorum. */
   | { readonly kind: 'minority' }
   /** No promise limits outages, or too few of them are sure to be whole, running members. */
   | { readonly kind: 'unpromised' }
@@ -17,10 +25,12 @@ export function dutyOf(round: RoundState): Duty {
   const { search, disruptions } = round;
   const { replicas } = search.generation;
   const present = presentNodes(round);
-  if (replicas?.electsLeader && present.length < majorityOf(search)) return { kind: 'minority' };
+  if (replicas?.electsLeader && present.length < quorumOf(search)) return { kind: 'minority' };
+  if (supporters(search).some(({ nodes, quorum }) => presentNodes(round, nodes).length < quorum))
+    return { kind: 'minority' };
   const within = replicas?.provesOutageAfter;
   const members = without(present, [...removedNodes(round), search.damaged]).filter((node) => !hasExited(search, node));
-  if (within === undefined || members.length < majorityOf(search)) return { kind: 'unpromised' };
+  if (within === undefined || members.length < quorumOf(search)) return { kind: 'unpromised' };
   const areConnected = disruptions.active.every(({ kind, nemesis }) => kind === 'outage' && nemesis !== 'drip');
   return areConnected && !mayHungNodeLead(round) ? { kind: 'must-serve', members, within } : { kind: 'broken-links' };
 }

@@ -13,7 +13,7 @@ const backoff = 0.15;
 
 /**
  * Sends writes to the nodes until one is acknowledged, and resolves to that write. Resolves to undefined after `limit`,
- * which defaults to `servesWithin`.
+ * which defaults to `servesWithin`, or to the time of a failover if the primary is not among them.
  */
 export async function tryWrite(
   { search, load }: RoundState,
@@ -30,7 +30,8 @@ export async function tryWrite(
   if (replicas === undefined) return undefined;
   const hasLeaders = replicas.electsLeader && reportsLeaders(soFar());
   const start = now();
-  const end = start + (limit ?? replicas.servesWithin);
+  const awaitsFailover = among.length > 0 && leaders.among(among) === undefined;
+  const end = start + (limit ?? Math.max(replicas.servesWithin, awaitsFailover ? (replicas.failsOverWithin ?? 0) : 0));
   let acknowledged: Operation | undefined;
   let wake = (): void => {};
   async function collect(writing: Promise<Operation | undefined>): Promise<void> {
