@@ -24,7 +24,7 @@ const recorded = ['1f1cbc9', 'df2d2cfd', '7f2163ce', 'bd3bd5ce', '5dab48c2', '90
 );
 
 /** A search may draw and play its trials differently in each release, so only its fields and their types are kept. */
-const dependsOnTrials = / = |\.coverage\.(counts|goals)\.|\.earlyEnd\.|\.(acceptedCrashes|untested)\[|\.leastServed:/;
+const dependsOnTrials = / = |\.coverage\.(counts\.|goals\[)|\.earlyEnd\.|\.(acceptedCrashes|untested)\[|\.leastServed:/;
 
 const folder = mkdtempSync(join(tmpdir(), 'pitchpole-output-'));
 cpSync(new URL('project', import.meta.url), folder, { recursive: true });
@@ -46,11 +46,23 @@ it.each(recorded)('%s', async (_, { words, ...before }) => {
     words[0] === 'crash' && words.includes('--keep-going') ? { ...before, stored: before.stored.slice(0, 1) } : before;
   const isSearch = words.includes('--search') || (words[0] === 'replay' && words.includes('--seeds'));
   const facts = [...new Set(factsOf(upgraded(expected)))].filter((fact) => !isSearch || !dependsOnTrials.test(fact));
-  expect(facts.filter((fact) => !now.has(fact))).toEqual([]);
+  const isDropped = (fact: string): boolean =>
+    dropped.test(fact) || (isOfService(words) && fact.startsWith('.printed.label'));
+  expect(facts.filter((fact) => !now.has(fact) && !isDropped(fact))).toEqual([]);
 });
 
-/** What format 2 calls the fields of `shrink --json` and `crash --json`. */
-const renamed: Readonly<Record<string, string>> = { twins: 'variants', convicted: 'failed' };
+/** Format 2 has no empty list of flaws. The migration cannot know that a run of one crash point belongs to a test of points. */
+const dropped = /\.pattern\.flaws: array$|\[crash-points\]\.test\.kind = load$/;
+
+/** Only a flaw has a label. */
+const isOfService = (words: readonly string[]): boolean => words[0] === 'shrink' && !words.join().includes('lock');
+
+/** The migration leaves the names of files alone. */
+const withoutLabel = (file: string): string =>
+  file.replace(/\.(flawed|buggy|sabotaged)\./, '.buggy.').replace(/\.(fixed|run)\./, '.run.');
+
+/** What format 2 calls the fields of `shrink --json`, `crash --json` and `stability --json`. */
+const renamed: Readonly<Record<string, string>> = { twins: 'variants', convicted: 'failed', flawed: 'buggy' };
 
 function upgraded(value: unknown, parent = ''): unknown {
   if (Array.isArray(value)) return value.map((item) => upgraded(item, parent));
@@ -120,7 +132,8 @@ function factsOf(value: unknown, path = '', key = ''): string[] {
     return Object.entries(value).flatMap(([name, item]) => factsOf(item, `${path}.${name}`, name));
   const isName =
     typeof value === 'string' && (key === 'point' || /^[a-z][\w./-]*$/i.test(value)) && !varying.includes(key);
-  return [`${path}: ${typeof value}`, ...(isName || typeof value === 'boolean' ? [`${path} = ${value}`] : [])];
+  const shown = /^(file|traceFile)$/.test(key) ? withoutLabel(String(value)) : value;
+  return [`${path}: ${typeof value}`, ...(isName || typeof value === 'boolean' ? [`${path} = ${shown}`] : [])];
 }
 
 /** Identifies an element of a list, so that the order may change. */
