@@ -9,6 +9,7 @@ import { churn } from './lifecycle/churn.ts';
 import { crashLoop } from './lifecycle/crash-loop.ts';
 import { kill } from './lifecycle/kill.ts';
 import { cpu, files, memory } from './lifecycle/limits.ts';
+import { killProcess, pauseProcess } from './lifecycle/one-process.ts';
 import { pause } from './lifecycle/pause.ts';
 import { rollingRestart, stop, wipe } from './lifecycle/stop.ts';
 import { slowTakeover } from './lifecycle/takeover.ts';
@@ -21,6 +22,7 @@ import { membership } from './membership.ts';
 import { clog, swizzle } from './network/clog.ts';
 import { connectionExhaustion } from './network/connections.ts';
 import { bandwidth, corrupt, duplicate, loss, reorder, slow } from './network/disturb.ts';
+import { dns } from './network/dns.ts';
 import { drip } from './network/drip.ts';
 import { partition } from './network/partition.ts';
 import { partitions } from './network/partitions.ts';
@@ -72,4 +74,7 @@ export const nemeses = {
   churn,
   'slow-takeover': slowTakeover,
   stall,
+  dns,
+  'pause-process': pauseProcess,
+  'kill-process': killProcess,
 } as const;

@@ -68,6 +68,9 @@ function createMockCluster(setup: MockOptions, log: string[]) {
       }
       case 'disk-rot':
         return active(`${fault.corruption.kind} ${fault.nodes.join(' ')}`);
+      case 'pause-process':
+      case 'kill-process':
+        return active(`${fault.kind} ${fault.node} ${fault.process}`);
       case 'connections':
         return active(`occupy ${fault.nodes.join(' ')} ${fault.count}`);
       default:

@@ -26,6 +26,8 @@ const fields = z.strictObject({
   FIXED: packages,
   /** What both releases need too. */
   ALSO: packages,
+  /** What both releases need from conda-forge, apart from their own packages. It is installed into `beside`, next to `app`. */
+  BESIDE: packages,
   /** The Go module of the release to which both are upgraded. Its program is built into `next`, beside `app`. */
   NEXT: packages,
   /** The npm packages that the config imports, if it needs other versions than this repository has. */

@@ -1,7 +1,7 @@
 /** Installs one release of a case as a project of its own, which is kept for the next run. */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ImageRecipe } from '../../harness/core/model/target.ts';
@@ -9,6 +9,17 @@ import type { Case, Release } from './case.ts';
 
 const kit = fileURLToPath(new URL('./kit', import.meta.url));
 const javaModules = 'java.se,jdk.httpserver,jdk.management,jdk.unsupported';
+/** The simulator reads each mounted file. */
+const unusedOfConda = [
+  'include',
+  'man',
+  'conda-meta',
+  'share/doc',
+  'share/man',
+  'share/locale',
+  'share/terminfo',
+  'lib/terminfo',
+];
 const npmFlags = ['--ignore-scripts', '--no-audit', '--no-fund', '--legacy-peer-deps'];
 const cargoManifest = `[package]
 name = "server"
@@ -34,10 +45,10 @@ export const recipeOf = (one: Case, release: Release): ImageRecipe => ({
 });
 
 export function install(one: Case, release: Release): Installed {
-  const { name, folder, KIND, SERVER, CLIENT, FROM_SOURCE, JAVA, NEXT } = one;
+  const { name, folder, KIND, SERVER, CLIENT, FROM_SOURCE, JAVA, NEXT, BESIDE } = one;
   const packages = packagesOf(one, release);
   const digest = createHash('sha256')
-    .update([...packages, ...CLIENT].join(' '))
+    .update([...packages, ...CLIENT, ...BESIDE].join(' '))
     .digest('hex')
     .slice(0, 8);
   const root = resolve('.pitchpole/bench/published', `${name}-${release}-${digest}`);
@@ -52,11 +63,14 @@ export function install(one: Case, release: Release): Installed {
   const run = (program: string, ...args: string[]): void => {
     execFileSync(program, args, { cwd: app, stdio: 'pipe', env: { ...process.env, CGO_ENABLED: '0' } });
   };
-  const fromConda = (...names: string[]): void =>
-    run('micromamba', 'create', '-y', '-p', join(app, 'env'), '--override-channels', '-c', 'conda-forge', ...names);
+  function fromConda(names: readonly string[], prefix = join(app, 'env')): void {
+    run('micromamba', 'create', '-y', '-p', prefix, '--override-channels', '-c', 'conda-forge', ...names);
+    for (const unused of unusedOfConda) rmSync(join(prefix, unused), { recursive: true, force: true });
+  }
   const marker = join(root, 'installed');
   if (!existsSync(marker)) {
     if (CLIENT.length > 0) run('npm', 'install', ...npmFlags, '--no-save', '--prefix', root, ...CLIENT);
+    if (BESIDE.length > 0) fromConda(BESIDE, join(root, 'beside'));
     if (KIND === 'npm') {
       writeFileSync(join(app, 'package.json'), '{}\n');
       run('npm', 'install', ...npmFlags, ...packages);
@@ -67,12 +81,12 @@ export function install(one: Case, release: Release): Installed {
     } else if (KIND === 'maven') {
       writeFileSync(join(app, 'pom.xml'), mavenProject(packages));
       run('mvn', '-B', 'dependency:copy', '-DoutputDirectory=jars');
-      if (JAVA !== undefined) fromConda(`openjdk=${JAVA}`);
+      if (JAVA !== undefined) fromConda([`openjdk=${JAVA}`]);
     } else if (KIND === 'cargo') {
       writeFileSync(join(app, 'Cargo.toml'), cargoManifest);
       run('cargo', 'add', ...packages);
     } else if (KIND === 'conda') {
-      fromConda(...packages);
+      fromConda(packages);
     } else if (KIND === 'go') {
       if (!existsSync(join(app, 'go.mod'))) run('go', 'mod', 'init', 'service');
       run('go', 'get', ...packages);

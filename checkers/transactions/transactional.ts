@@ -5,6 +5,7 @@
  * A history without times (`facts.timeless`: Plume, AWDIT, dbcop) has no real-time order, so its strongest level is
  * `strong-session-serializable` instead of `strict-serializable`.
  */
+
 import {
   type CheckOptions,
   forbidden,
@@ -20,6 +21,7 @@ import type { Anomaly, Checker, CycleStep, Verdict } from '../../harness/core/mo
 import { invalid, unknown, valid } from '../../harness/core/model/verdict.ts';
 import { defined } from '../../harness/core/util/defined.ts';
 import { withProofs } from '../lib/with-proofs.ts';
+import { type DirtyRead, dirtyReadsIn, withoutDirtyReads } from './dirty-reads.ts';
 import { checkListLevels, checkRegisterLevels, type LevelResult } from './isolation-levels.ts';
 import { titleOf } from './plain-names.ts';
 import { serialLevels, serialOrder } from './serial-order.ts';
@@ -117,13 +119,37 @@ function verdictOf(history: History, result: LevelResult, level: string, timeles
     const also = anomalyTypes.length === 0 ? '' : `, though not ${not.join(' nor ')} (${found})`;
     return valid(name, `${counted}: ${level}${also}`, details);
   }
-  const breaks = forbidden([level]);
-  const anomalies = result.anomalies
-    .filter(({ type }) => breaks.has(type))
-    .map((anomaly) => anomalyOf(history, anomaly));
+  const anomalies =
+    (timeless ? undefined : besideDirtyReads(history, result, level)) ?? anomaliesOf(history, result, level);
   const left = strongest.length === 0 ? 'no weaker level holds' : `not ruled out: ${strongest.join(', ')}`;
   const summary = `${counted}: not ${not.join(' nor ')} (${found}); ${left}. ${anomalies[0]?.because}`;
   return invalid(name, anomalies, summary, details);
+}
+
+function anomaliesOf(history: History, { anomalies }: LevelResult, level: string): Anomaly[] {
+  const breaks = forbidden([level]);
+  return anomalies.filter(({ type }) => breaks.has(type)).map((anomaly) => anomalyOf(history, anomaly));
+}
+
+/** The anomalies that remain without the dirty reads, and then those. Undefined if there are none. */
+function besideDirtyReads(history: History, { anomalyTypes }: LevelResult, level: string): Anomaly[] | undefined {
+  const transactions = anomalyTypes.includes('incompatible-order') ? appendsOf(history.operations) : [];
+  const dirtyReads = typeof transactions === 'string' ? [] : dirtyReadsIn(transactions);
+  if (typeof transactions === 'string' || dirtyReads.length === 0) return undefined;
+  const rest = checkListLevels(withoutDirtyReads(transactions, dirtyReads), level, false);
+  return [...anomaliesOf(history, rest, level), ...dirtyReads.map((read) => anomalyOfDirtyRead(history, read))];
+}
+
+function anomalyOfDirtyRead({ operations }: History, { writer, reader, lastReader, key, value }: DirtyRead): Anomaly {
+  const read = `T${reader} read ${value} in ${JSON.stringify(key)} at ${operations[reader]?.node}`;
+  return {
+    name: 'dirty-read',
+    because: `Dirty read: ${read}. T${writer} had appended that without an acknowledgement, and the service later dropped it, as T${lastReader} shows.`,
+    operations: [writer, reader, lastReader],
+    keys: [key],
+    values: [value],
+    ...defined({ at: operations[reader]?.returnedAt }),
+  };
 }
 
 /** The `*-cycle-exists` types, one per level, are summarized as "no order". */

@@ -30,6 +30,7 @@ import { type SelfContainedClient, withClientReadiness } from '../service/self-c
 import type { Service } from '../service/service.ts';
 import { statusHooks } from '../service/status.ts';
 import { resolveStubs } from '../service/stubs/stubs.ts';
+import { readTolerances } from '../service/tolerances.ts';
 import { validateUsers } from '../service/users/login.ts';
 import { applicationOf } from './application.ts';
 import { programsOf, withContainers, worldsOf } from './containers.ts';
@@ -108,6 +109,7 @@ export function defineService(
   refuseUnusedGroups(service, contracts);
   const layout = {
     nodes: searchedNodes,
+    tolerates: readTolerances(service, hasPromises),
     groups: readGroups(service.groups, searchedNodes, services),
     clientNodes: hasPromises ? clientNodesOf(nodes.roles(size ?? nodes.defaultNodes)) : [],
   };

@@ -27,6 +27,7 @@ export const serviceKeys: Readonly<Record<keyof Service | 'services', 0>> = {
   upgrade: 0,
   toleratesRollback: 0,
   newMember: 0,
+  tolerates: 0,
   formed: 0,
   assemble: 0,
   implements: 0,

@@ -3,11 +3,13 @@
 import { mapValues } from 'es-toolkit';
 import { nemesesOf } from '../core/faults/fault-plan.ts';
 import { actionsWorkload } from '../core/measure/application.ts';
+import { failedOver } from '../core/measure/failovers.ts';
 import { milliseconds, seconds } from '../core/model/define.ts';
 import { hookFault } from '../core/model/steps.ts';
 import type { ClientFactory, FaultPlan, FaultRule, Pattern, Range, Scenario, System } from '../core/model/target.ts';
 import type { JsonObject, Nanos, NodeId, VariantSettings, WorldKind } from '../core/model/types.ts';
 import type { Checker } from '../core/model/verdict.ts';
+import { parseDuration } from '../core/util/duration.ts';
 import { HarnessError } from '../core/util/errors.ts';
 import type { Accepted } from '../service/accept.ts';
 import { hookRules, hooksWorked, memberHooks, type ServiceHooks } from '../service/hooks.ts';
@@ -16,7 +18,9 @@ import type { ServicePromises } from '../service/promises.ts';
 import type { SelfContainedClient } from '../service/self-contained-client.ts';
 
 /** The part of a `Service` that decides which tests it gets. */
-export interface TestedService extends Pick<System, 'container' | 'helpers'>, Pick<ServicePromises, 'survives'> {
+export interface TestedService
+  extends Pick<System, 'container' | 'helpers'>,
+    Pick<ServicePromises, 'survives' | 'electionTimeout'> {
   readonly name: string;
   readonly worlds: readonly WorldKind[];
   readonly clients: Readonly<Record<string, ClientFactory | HttpClient>>;
@@ -38,6 +42,8 @@ interface Test {
   readonly faults: readonly FaultPlan[];
   /** Long enough for each kind of fault in the plan. */
   readonly duration: Nanos;
+  /** Whether it is inconclusive unless another node takes over. Default: false. */
+  readonly needsFailover?: boolean;
 }
 
 interface Plan extends Test, Pick<Scenario, 'concurrency' | 'rate'> {
@@ -100,6 +106,7 @@ function testsOf(service: TestedService, nodes: readonly NodeId[]): Readonly<Rec
   const takeover = isStore && service.leads !== undefined && nodes.length > 1 ? ['takeover'] : [];
   const { faults = ['none', 'kill', 'pause', ...(hasLinks ? ['partition', 'links'] : []), ...takeover] } = service;
   const rounds = roundsOf(service, nodes.length);
+  const promisesFailover = service.electionTimeout !== undefined && nodes.length >= 3;
   const isForSearch = (hook: string): boolean => service.survives !== undefined && memberHooks.includes(hook);
   const hookNames = Object.keys(service.hooks ?? {}).filter((hook) => !isForSearch(hook));
   const hooks: FaultPlan | undefined = hookNames.length === 0 ? undefined : { parallel: hookRules(hookNames) };
@@ -108,7 +115,9 @@ function testsOf(service: TestedService, nodes: readonly NodeId[]): Readonly<Rec
     if (name === 'hooks' && hooks !== undefined) return { faults: [hooks], duration: usualDuration };
     if (name === 'takeover') return slowTakeovers(keepsData(service, nodes));
     const round = Object.hasOwn(rounds, name) ? rounds[name] : undefined;
-    return round === undefined ? { faults: [repeated(name)], duration: usualDuration } : inRounds(round);
+    return round === undefined
+      ? { faults: [repeated(name)], duration: usualDuration }
+      : { ...inRounds(round), needsFailover: promisesFailover && round.some(hitsLeader) };
   };
   if (isList(faults)) {
     const tests = Object.fromEntries(faults.map((name) => [name, testOf(name)]));
@@ -161,13 +170,20 @@ const step = (nemesis: string, options: JsonObject, lasts: Range = [seconds(1), 
   lasts,
 });
 
+const electionTimeoutOf = ({ electionTimeout }: TestedService): Nanos =>
+  (typeof electionTimeout === 'string' && parseDuration(electionTimeout)) || 0;
+
 /** The faults of the standard tests. `next` and `peers` are resolved during the run (`harness/run/sequence/rotation.ts`). */
-function roundsOf({ leads, scenario }: TestedService, nodes: number): Readonly<Record<string, readonly TimedFault[]>> {
-  // Longer than common election timeouts.
-  const election: Range = [seconds(3), seconds(4)];
+function roundsOf(service: TestedService, nodes: number): Readonly<Record<string, readonly TimedFault[]>> {
+  const { leads, scenario } = service;
+  // Raft draws up to twice its timeout, and a vote may split. The least is longer than common timeouts.
+  const timeout = electionTimeoutOf(service);
+  const election: Range = [Math.max(seconds(3), 2.5 * timeout), Math.max(seconds(4), 3 * timeout)];
   const brief: Range = [seconds(1), milliseconds(1500)];
   const onLeader = (nemesis: string, options: JsonObject): TimedFault[] =>
-    leads === undefined || nodes < 2 ? [] : [step(nemesis, { ...options, patienceMs: 10_000 }, election)];
+    leads === undefined || nodes < 2
+      ? []
+      : [step(nemesis, { ...options, patienceMs: Math.max(10_000, election[1] / 1e6) }, election)];
   const onEachService = (nemesis: string): TimedFault[] => [
     ...onLeader(nemesis, { target: 'primary' }),
     step(nemesis, { target: 'next' }),
@@ -198,6 +214,9 @@ function roundsOf({ leads, scenario }: TestedService, nodes: number): Readonly<R
   };
 }
 
+const hitsLeader = ({ options }: TimedFault): boolean =>
+  options?.target === 'primary' || options?.shape === 'isolate-primary';
+
 /** A new leader is furthest behind after a restart of all nodes, but a system that keeps its data in memory need not survive that. */
 function slowTakeovers(mayRestartAll: boolean): Test {
   const takeover = (target: string): FaultPlan => ({
@@ -221,7 +240,11 @@ function inRounds(steps: readonly TimedFault[]): Test {
   };
 }
 
-export function loadScenarioOf(service: TestedService, workload: string, { aimsReads, ...plan }: Plan): Scenario {
+export function loadScenarioOf(
+  service: TestedService,
+  workload: string,
+  { aimsReads, needsFailover, ...plan }: Plan,
+): Scenario {
   const { clients, inspect, scenario, accept } = service;
   const client = clients[workload] as ClientFactory & Partial<HttpClient & SelfContainedClient>;
   const workloadOptions = {
@@ -231,7 +254,10 @@ export function loadScenarioOf(service: TestedService, workload: string, { aimsR
     ...scenario?.workloadOptions,
   };
   // Without `inspect`, a sample only shows that the node is up.
-  const observeEvery = inspect === undefined ? seconds(1) : milliseconds(250);
+  const observeEvery = Math.max(
+    inspect === undefined ? seconds(1) : milliseconds(250),
+    electionTimeoutOf(service) / 20,
+  );
   const callsHooks = plan.faults.flatMap(nemesesOf).includes(hookFault);
   return {
     ...load,
@@ -240,7 +266,7 @@ export function loadScenarioOf(service: TestedService, workload: string, { aimsR
     workload,
     acceptedCrashes: accept?.crashes ?? [],
     ...scenario,
-    checkers: [...checkersOf(service), ...(callsHooks ? [hooksWorked] : [])],
+    checkers: [...checkersOf(service), ...(callsHooks ? [hooksWorked] : []), ...(needsFailover ? [failedOver] : [])],
     workloadOptions,
   };
 }

@@ -20,7 +20,7 @@ const leastClients = 8;
 export function searchTestsOf(
   service: Service,
   tested: TestedService,
-  layout: Pick<SearchedService, 'nodes' | 'clientNodes' | 'groups'>,
+  layout: Pick<SearchedService, 'nodes' | 'clientNodes' | 'groups' | 'tolerates'>,
   patternOf: SearchPattern,
 ): Pattern[] {
   const [promise] = promisesMadeBy(service);

@@ -6,7 +6,7 @@
 import { isAsPlanned } from '../core/model/as-planned.ts';
 import type { Driver } from '../core/model/driver.ts';
 import type { Overrides } from '../core/model/finding.ts';
-import type { Steps } from '../core/model/steps.ts';
+import type { StepControls } from '../core/model/steps.ts';
 import type {
   Control,
   FaultPlan,
@@ -31,7 +31,6 @@ import type {
 } from '../core/model/types.ts';
 import type { Checker } from '../core/model/verdict.ts';
 import type { Fork, TrialProbes, World, WorldOptions } from '../core/model/world.ts';
-import type { Round } from '../core/search/round.ts';
 import type { Test } from '../core/test/test.ts';
 import { defined } from '../core/util/defined.ts';
 import { HarnessError } from '../core/util/errors.ts';
@@ -130,8 +129,7 @@ export function scenarioOf(test: Control, world: WorldKind, overrides: Overrides
   const settings = set && { ...planned.settings, ...set };
   if (planned.steps !== undefined) {
     const duration = planned.steps.isOpenEnded ? fields.duration : undefined;
-    const steps = rounds && withRounds(planned.steps, rounds);
-    return { ...planned, ...defined({ settings, duration, steps }) };
+    return { ...(rounds ? withControls(planned, { rounds }) : planned), ...defined({ settings, duration }) };
   }
   const scenario = { ...planned, ...fields };
   const faults = nemesis?.split(',').map((name) => repeatedFault(name, scenario.duration)) ?? faultPlan;
@@ -143,10 +141,13 @@ export function scenarioOf(test: Control, world: WorldKind, overrides: Overrides
   };
 }
 
-const withRounds = (steps: Steps, rounds: readonly Round[]): Steps => ({
-  ...steps,
-  run: (controls) => steps.run({ ...controls, rounds }),
-});
+/** Gives the scenario's steps these controls too, if it has any. */
+export function withControls(scenario: Scenario, added: Partial<StepControls>): Scenario {
+  const { steps } = scenario;
+  return steps === undefined
+    ? scenario
+    : { ...scenario, steps: { ...steps, run: (controls) => steps.run({ ...controls, ...added }) } };
+}
 
 /** A value that the user has set is no longer drawn from the seed. */
 function variedWithout({ varied, workload }: Scenario, chosen: Changes): Varied | undefined {

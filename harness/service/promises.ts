@@ -1,6 +1,7 @@
 /** What a service with `clients` says in order to get the search. The words are those of the contracts. */
 
 import type { NodeGroup } from '../core/search/groups.ts';
+import type { Tolerance } from '../core/search/tolerances.ts';
 import type { DurationText } from '../core/util/duration.ts';
 
 export interface ServicePromises {
@@ -42,6 +43,8 @@ export interface SearchedService {
   readonly hooks: readonly string[];
   /** Which of `upgrade` and `newMember` it has. Default: none. */
   readonly changes?: readonly string[];
+  /** Default: nothing. */
+  readonly tolerates?: readonly Tolerance[];
   readonly nodes: readonly string[];
   readonly clientNodes: readonly string[];
   /** Default: none were given. */

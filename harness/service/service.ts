@@ -16,6 +16,7 @@ import type { ServicePromises } from './promises.ts';
 import type { ServiceRedeployment } from './redeployment.ts';
 import type { ServiceStatus } from './status.ts';
 import type { Stub } from './stubs/stubs.ts';
+import type { ServiceTolerances } from './tolerances.ts';
 import type { Users } from './users/login.ts';
 import type { UserContext } from './users/visitors.ts';
 
@@ -24,6 +25,7 @@ export interface Service
     ServiceNodes,
     ServiceStatus,
     ServiceRedeployment,
+    ServiceTolerances,
     ServicePromises {
   /** The first part of the IDs of its tests, as in `shop/kill`. */
   readonly name: string;

@@ -1,4 +1,4 @@
-/** Resource limits. Containers only. */
+/** Resource limits. */
 import type { Limit } from '../../harness/core/faults/cluster.ts';
 import { defineNemesis } from '../../harness/core/model/define.ts';
 import type { JsonObject } from '../../harness/core/model/types.ts';
@@ -6,7 +6,7 @@ import { accessedOptions, numberOption, shareOption } from '../options.ts';
 import { selectionOptions, selectNodes, validateTarget } from '../select-nodes.ts';
 
 /**
- * Throttles the CPU.
+ * Throttles the CPU. In the simulator, each event of a program then costs 0.1 ms of its share. Simulated mechanisms have no such fault.
  *
  * - `share`: CPU time, as a fraction of one core from 0 to 1. Default: 0.1.
  * - `target`: `random`, `primary`, `others`, `minority`, `majority`, `all`, or a node or service name. Default: `random`.

@@ -1,9 +1,11 @@
 /** What the promises and the world let a search do. The generator draws only from this. */
 
+import type { NodeProcess } from '../../harness/core/faults/cluster.ts';
 import type { StepControls } from '../../harness/core/model/steps.ts';
 import type { NodeId, Tried } from '../../harness/core/model/types.ts';
 import type { NodeGroup } from '../../harness/core/search/groups.ts';
 import type { Trigger } from '../../harness/core/search/round.ts';
+import type { Tolerance } from '../../harness/core/search/tolerances.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
 import { canInject } from './faults.ts';
 import type { Generation } from './generation.ts';
@@ -11,7 +13,7 @@ import { crashField } from './moves/definition.ts';
 import type { Need } from './moves/needs.ts';
 import type { Damage } from './moves/parts/damages.ts';
 import { nodesToUpgrade } from './moves/parts/redeploy.ts';
-import { nodesToStop } from './moves/parts/stops.ts';
+import { nodesToRecreate, nodesToStop } from './moves/parts/stops.ts';
 import { type Move, type MoveName, moves } from './moves.ts';
 import { reportsLeaders } from './play/leaders.ts';
 import { isOfAll } from './witnesses/aims.ts';
@@ -43,6 +45,7 @@ export interface Abilities {
   readonly hasBackends: boolean;
   readonly isReplicated: boolean;
   readonly electsLeader: boolean;
+  readonly hasLargeWrites: boolean;
   /** The first keeps the data. Empty if the service has only one, without a name. */
   readonly groups: readonly Pick<NodeGroup, 'name' | 'nodes' | 'electionTimeout'>[];
   /** The nodes that a step may name. */
@@ -59,13 +62,22 @@ export interface Abilities {
   readonly toleratesRollback: boolean;
   /** The number of nodes that a rolling restart has to reach. */
   readonly stoppedNodes: number;
+  /** Whether a node of a rolling restart can be recreated. */
+  readonly recreates: boolean;
+  /** The processes of the nodes that had several when the search began. */
+  readonly processes: readonly Omit<NodeProcess, 'id'>[];
+  readonly tolerates: readonly Tolerance[];
   /** The witnesses that a pass needs, and that a round can bring about. */
   readonly wanted: readonly Wanted[];
   /** What the earlier trials of the search have done. */
   readonly tried: Tried;
 }
 
-export function abilitiesOf(controls: StepControls, generation: Generation): Abilities {
+export function abilitiesOf(
+  controls: StepControls,
+  generation: Generation,
+  processes: Abilities['processes'],
+): Abilities {
   const { can, activities } = controls.cluster;
   const { replicas, faults } = generation;
   const crashes = crashField.options.filter((by) => replicas?.crashes().includes(by) && canInject(controls, by));
@@ -77,7 +89,7 @@ export function abilitiesOf(controls: StepControls, generation: Generation): Abi
   const { tried = {} } = controls.soFar().header.changed ?? {};
   const hasLeaders =
     replicas?.failsOverWithin !== undefined || (replicas?.electsLeader === true && reportsLeaders(controls.soFar()));
-  const known: Omit<Abilities, 'moves' | 'unmetNeeds'> = {
+  const known: Omit<Abilities, 'moves' | 'unmetNeeds' | 'wanted'> = {
     reactsWithinMs: generation.reactsWithin / 1e6,
     rate: generation.rate,
     hasBackgroundHooks: generation.hooks.length > 0,
@@ -93,6 +105,7 @@ export function abilitiesOf(controls: StepControls, generation: Generation): Abi
     hasBackends: (generation.backends ?? []).length > 0,
     isReplicated,
     electsLeader: replicas?.electsLeader === true,
+    hasLargeWrites: replicas?.writeLarge !== undefined,
     groups: replicas?.groups ?? [],
     nodes: controls.cluster.nodes,
     crashes,
@@ -104,10 +117,16 @@ export function abilitiesOf(controls: StepControls, generation: Generation): Abi
     upgradedNodes,
     toleratesRollback: controls.cluster.redeployment?.toleratesRollback === true,
     stoppedNodes,
-    wanted: wantedBy(controls, generation),
+    recreates: nodesToRecreate(controls, generation).length > 0,
+    processes,
+    tolerates: generation.tolerates ?? [],
     tried,
   };
   const subject = { ...known, controls, generation };
   const unmetNeeds = new Map(moves.map(({ name, needs }) => [name, needs.filter((need) => !need.isMet(subject))]));
-  return { ...known, moves: [...unmetNeeds].flatMap(([name, unmet]) => (unmet.length === 0 ? name : [])), unmetNeeds };
+  const possible = [...unmetNeeds].flatMap(([name, unmet]) => (unmet.length === 0 ? name : []));
+  const wanted = wantedBy(controls, generation).filter(
+    ({ means }) => means.do !== 'move' || possible.includes(means.move.do),
+  );
+  return { ...known, moves: possible, unmetNeeds, wanted };
 }

@@ -5,17 +5,26 @@ import { isOk } from '../../harness/core/measure/outcomes.ts';
 import { loadOperations } from '../../harness/core/measure/phases.ts';
 import { hookFault } from '../../harness/core/model/steps.ts';
 import type { CountedItems, Heading, SearchCoverage } from '../../harness/core/search/coverage.ts';
+import type { Round } from '../../harness/core/search/round.ts';
 import type { Witness } from '../../harness/core/test/witnesses.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
 import type { Abilities } from './abilities.ts';
+import { situationsIn } from './draw/situations.ts';
 import { describeNoFiles } from './moves/parts/crash-sites.ts';
+import { nodesToRecreate, nodesToStop } from './moves/parts/stops.ts';
 import { moves } from './moves.ts';
 import { reportsLeaders } from './play/leaders.ts';
-import type { PlayState } from './play/state.ts';
+import { type PlayState, without } from './play/state.ts';
 import { hookOutcomesIn } from './witnesses/calls.ts';
 
 export class Tally {
   readonly counts: Record<string, Record<string, number>> = { rounds: {}, moves: {}, triggers: {} };
+  readonly situations: string[] = [];
+
+  countRound(round: Round): void {
+    this.count('rounds', round.kind);
+    this.situations.push(...situationsIn(round));
+  }
 
   count<Name extends Heading>(heading: Name, item: CountedItems[Name]): void {
     this.counts[heading] = { ...this.counts[heading], [item]: this.of(heading, item) + 1 };
@@ -59,13 +68,21 @@ export function coverageOf(search: PlayState, abilities: Abilities): SearchCover
     },
     goals: isWritten ? [] : [...goalsOfMoves(search, abilities), ...goalsOfReads(search)],
     ...(seen > 0 && { sites: sites.ledger.attempts() }),
+    situations: countEach(tally.situations),
     remarks: [
       ...(sites.watched.size > 0 && seen === 0 ? [`no crash site, because ${describeNoFiles(search)}`] : []),
       ...(sites.spared.size > 0 ? ['the crash sites that leave a `*.pid` file empty were left out'] : []),
+      ...withoutVolumes(search),
       ...(generation.replicas?.unpromised ?? []),
       ...(generation.remarks ?? []),
     ],
   };
+}
+
+function withoutVolumes(search: PlayState): string[] {
+  const nodes = without(nodesToStop(search, search.generation), nodesToRecreate(search, search.generation));
+  if (nodes.length === 0 || search.cluster.recreation === undefined) return [];
+  return [`no container without a volume was recreated, which would erase all its files (${nodes.join(', ')})`];
 }
 
 const goalOf = (id: string, lack: string, isReached: boolean): Witness => ({ id, lack, seen: Number(isReached) });

@@ -3,6 +3,7 @@
 import { seconds } from '../../harness/core/model/define.ts';
 import type { Nanos, NodeId, Operation } from '../../harness/core/model/types.ts';
 import type { NodeGroup } from '../../harness/core/search/groups.ts';
+import type { Tolerance } from '../../harness/core/search/tolerances.ts';
 import type { Random } from '../../harness/core/util/random.ts';
 import type { RandomHook } from './background.ts';
 import type { FaultChoice } from './faults.ts';
@@ -55,6 +56,8 @@ export interface Generation {
   readonly backends?: readonly string[];
   /** For crashes at file operations. The scenario must list the nemesis `crash-point`. */
   readonly crashes: Crashes;
+  /** `runSearch` takes it from its controls. Default: nothing. */
+  readonly tolerates?: readonly Tolerance[];
 }
 
 export interface Watches {
@@ -116,6 +119,8 @@ export interface Replicas {
   writeAt(nodes: readonly NodeId[]): readonly Promise<Operation | undefined>[];
   /** Sends one of thousands of writes. Each writer, counted from 0, sends one at a time. Default: there are no such floods. */
   floodAt?(node: NodeId, writer: number): Promise<Operation | undefined>;
+  /** Sends one write that takes many file operations. Default: all writes are small. */
+  writeLarge?(): Promise<Operation | undefined>;
   /** The longest that the replicas usually need to serve again after a fault. */
   readonly servesWithin: Nanos;
   /** How long to keep trying writes so that the rules can report an outage. Set if a connected majority must serve. */

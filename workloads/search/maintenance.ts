@@ -2,6 +2,7 @@
 
 import type { StepControls } from '../../harness/core/model/steps.ts';
 import type { NodeId } from '../../harness/core/model/types.ts';
+import type { Tolerance } from '../../harness/core/search/tolerances.ts';
 import type { RandomHook } from './background.ts';
 import type { Generation } from './generation.ts';
 
@@ -10,6 +11,8 @@ export interface SearchControls extends StepControls {
   readonly maintenance?: readonly string[];
   /** The nodes that take them. Default: the client nodes. */
   readonly maintained?: readonly NodeId[];
+  /** What the service lists under that key. Default: nothing. */
+  readonly tolerates?: readonly Tolerance[];
 }
 
 /** Each is then called in the background, by steps, and while a crash site is waited for. */

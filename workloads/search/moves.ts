@@ -2,6 +2,7 @@
 
 import type { z } from 'zod';
 import type { SmallerMoves, StoredMove } from '../../harness/core/search/round.ts';
+import type { Tolerance } from '../../harness/core/search/tolerances.ts';
 import { assert } from '../../harness/core/util/errors.ts';
 import type { FieldsOf, MoveDefinition } from './moves/definition.ts';
 import * as byExport from './moves/index.ts';
@@ -34,14 +35,21 @@ export const smallerMoves: SmallerMoves = {
   plainer: (move) => definitionOf(move).plainer?.(move),
 };
 
-function nemesesOf(needsReplicas: boolean): string[] {
-  const chosen = moves.filter(({ needs }) => needs.some(({ isOfReplicas }) => isOfReplicas) === needsReplicas);
+function nemesesOf(needsReplicas: boolean, tolerates: readonly Tolerance[] = []): string[] {
+  const chosen = moves
+    .filter(({ needs }) => needs.some(({ isOfReplicas }) => isOfReplicas) === needsReplicas)
+    .filter(({ needs }) => needs.every(({ tolerance }) => tolerance === undefined || tolerates.includes(tolerance)));
   return [...new Set(chosen.flatMap(({ nemeses = [] }) => nemeses))];
 }
 
+interface ServiceKeys {
+  readonly changes?: readonly string[];
+  readonly tolerates?: readonly Tolerance[];
+}
+
 /** What any search may inject. If the service has `changes`, a kill makes a new member. */
-export const nemesesOfSearch = (changes: readonly string[] = []): string[] => [
-  ...nemesesOf(false),
+export const nemesesOfSearch = ({ changes = [], tolerates }: ServiceKeys): string[] => [
+  ...nemesesOf(false, tolerates),
   ...(changes.length > 0 ? ['kill'] : []),
 ];
 

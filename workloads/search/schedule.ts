@@ -44,7 +44,9 @@ export function scheduleRounds(
     Math.min(burst.shareOfRun * controls.duration, isReplicated ? longestBurst.replicated : longestBurst.usual) / 1e6;
   const random = faultRandom.split('rounds');
   // On containers, two long trials run side by side on successive seeds. One of them stands in for the simulator's short trials.
-  const isLikeShortTrials = isTrial && isReplicated && controls.soFar().header.seed % 2 === 0;
+  // A simulated trial has only a few rounds, which would otherwise always be the first kinds of a long run.
+  const isLikeShortTrials =
+    isTrial && isReplicated && (controls.cluster.world === 'sim' || controls.soFar().header.seed % 2 === 0);
   const drawn = (isLikeShortTrials ? drawTrialsInARow : drawRounds)(abilities, random, burstMs);
 
   if (repeated !== undefined) {

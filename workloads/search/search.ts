@@ -3,6 +3,7 @@
  * after each round, so that the run stops at its first violation that is not a known failure.
  */
 
+import type { Cluster } from '../../harness/core/faults/cluster.ts';
 import {
   type EpisodeStart,
   episodeNote,
@@ -19,7 +20,7 @@ import { describeCoverage } from '../../harness/core/search/count-labels.ts';
 import { coverageNote, missedGoals, type SearchCoverage } from '../../harness/core/search/coverage.ts';
 import type { Round } from '../../harness/core/search/round.ts';
 import { witnessNote } from '../../harness/core/test/witnesses.ts';
-import { abilitiesOf } from './abilities.ts';
+import { type Abilities, abilitiesOf } from './abilities.ts';
 import { coverageOf, Tally } from './coverage.ts';
 import { createEarlyCheck } from './early-check.ts';
 import type { Generation } from './generation.ts';
@@ -46,7 +47,7 @@ const afterLastHook = milliseconds(500);
 
 /** Plays the rounds of one run, and resolves to a summary of what they covered. */
 export async function runSearch(controls: SearchControls, described: Generation): Promise<string> {
-  const generation = withMaintenance(controls, described);
+  const generation = withMaintenance(controls, { ...described, tolerates: controls.tolerates ?? [] });
   const { cluster, note, soFar } = controls;
   const { replicas } = generation;
   const tally = new Tally();
@@ -66,7 +67,7 @@ export async function runSearch(controls: SearchControls, described: Generation)
     allServeReads: false,
     allAnswerReads: false,
   };
-  const abilities = abilitiesOf(controls, generation);
+  const abilities = abilitiesOf(controls, generation, await processesIn(cluster));
   refuseWrittenSteps(controls.rounds ?? [], abilities);
   const schedule = scheduleRounds(controls, abilities, () =>
     Object.fromEntries(witnessesOfSearch(search).map(({ id, seen }) => [id, seen])),
@@ -93,6 +94,12 @@ export async function runSearch(controls: SearchControls, described: Generation)
     const ofSteps = search.writtenSteps.witnessesIn(soFar());
     note(witnessNote, [...(ofSteps ?? witnessesOfSearch(search)), ...witnessesOfMoves(search)]);
   }
+}
+
+/** Those of each node that has several. A fault of a node's only process is one of the whole node. */
+async function processesIn({ nodes, processesOf }: Cluster): Promise<Abilities['processes']> {
+  const lists = await Promise.all(nodes.map((node) => processesOf?.(node) ?? []));
+  return lists.filter(({ length }) => length > 1).flat();
 }
 
 async function watchLogs({ cluster: { activities }, lines, leaders }: PlayState): Promise<(() => void) | undefined> {
@@ -131,7 +138,7 @@ async function playRounds(search: PlayState, schedule: RoundSchedule): Promise<b
     if (!wasPlayed) await search.sleep(milliseconds(50));
     else if (await hasViolation()) return true;
     if (search.generation.isExhausted?.()) search.endedBecause ??= `the workload ended in round ${number}`;
-    if (search.endedBecause !== undefined) return false;
+    if (search.endedBecause !== undefined || search.isTimeUp?.()) return false;
   }
   return false;
 }

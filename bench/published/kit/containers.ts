@@ -1,4 +1,5 @@
 /** What the configs of the cases share. `install.ts` puts the service into `../app`. */
+import { fileURLToPath } from 'node:url';
 import { type Config, defineConfig, type SystemContainer, type Target } from 'pitchpole';
 
 const app = {
@@ -39,6 +40,28 @@ export const conda = (program: string, ...args: string[]): SystemContainer => ({
   command: [`/app/env/bin/${program}`, ...args],
 });
 
+/**
+ * A node that runs a script in `app`, with the programs of a conda environment. That is mounted where it was installed, because
+ * PostgreSQL works nowhere else.
+ */
+export function scripted(
+  script: string,
+  installedIn: 'app/env' | 'beside',
+  name: string,
+  ...ports: number[]
+): SystemContainer {
+  const folder = fileURLToPath(new URL(`../${installedIn}`, import.meta.url));
+  return {
+    ...app,
+    mounts: [...app.mounts, { from: folder, to: folder }],
+    entrypoint: ['bash', '-e', `/app/${script}`],
+    environment: { NODE: name, HOME: '/tmp', PATH: `${folder}/bin:/usr/local/bin:/usr/sbin:/usr/bin:/bin` },
+    ports,
+    dataFolder: '/data',
+    memory: 1500 * 2 ** 20,
+  };
+}
+
 /** A command in the image of a case of the kind `deb`. The packages' install scripts may not have run. */
 export const debian = (...command: string[]): SystemContainer => ({ ...app, image: process.env.IMAGE ?? '', command });
 
@@ -71,4 +94,5 @@ export const replicas = (replica: SystemContainer) => ({
 export const documented = <const Promises extends object>(promises: Promises): Partial<Promises> =>
   process.env.SETTINGS_ONLY === 'true' ? {} : promises;
 
-export const only = (target: Target): Config => defineConfig({ targets: [target], builtIn: false, world: 'docker' });
+export const only = (target: Target, more: Pick<Config, 'knownFailures'> = {}): Config =>
+  defineConfig({ targets: [target], builtIn: false, world: 'docker', ...more });

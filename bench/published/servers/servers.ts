@@ -44,7 +44,7 @@ export const servers: Readonly<Record<string, Server>> = {
       packages: ['postgresql', 'patroni', 'python3-etcd', 'etcd-server'],
       prepare: 'python3 -m compileall -q /usr/lib/python3*',
     },
-    fails: /lost-write|incompatible-order|G-nonadjacent/,
+    fails: /lost-write|dirty-read|incompatible-order|G-nonadjacent/,
   },
   postgres: {},
   rabbitmq: { ...conda('rabbitmq-server=4.2.5'), fails: /node-crashed|no-recovery/ },

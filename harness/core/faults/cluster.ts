@@ -177,6 +177,24 @@ export interface Redeployment {
   ignoresChanges?(node: NodeId): boolean;
 }
 
+/** Replaces containers with new ones that have the same settings, as `docker compose up --force-recreate` does. */
+export interface Recreation {
+  /** The nodes that the service gives a `dataFolder` or a writable mount. */
+  readonly withVolumes: readonly NodeId[];
+  /** The node must be down. It next starts with only the files of its image and its volumes. */
+  apply(node: NodeId, getsNewAddress: boolean): Promise<void>;
+}
+
+/** A process of a node. */
+export interface NodeProcess {
+  /** Valid until the node starts again. */
+  readonly id: number;
+  /** As `ps` shows it, in at most 15 bytes. */
+  readonly name: string;
+  /** Whether its parent runs the same program, as with the backends of PostgreSQL. */
+  readonly isWorker: boolean;
+}
+
 /** Reads and changes cluster membership, as an operator would. */
 export interface Administration {
   /** The current members. A requested join or leave counts as completed. */
@@ -280,6 +298,13 @@ export interface Cluster {
   readonly hasProgress?: true;
   /** Only present if the service has `upgrade` or `newMember`. */
   readonly redeployment?: Redeployment;
+  /** Only present for a service in containers or simulated programs. */
+  readonly recreation?: Recreation;
+  /**
+   * Lists the processes of a node that have a socket open, the oldest first. That leaves out most shells and init processes.
+   * Only present for containers and simulated programs, and empty for a program that the simulator does not run as a Linux process.
+   */
+  processesOf?(node: NodeId): Promise<readonly NodeProcess[]>;
   /** Membership changes. Only present if `can` has `membership`. */
   readonly administration?: Administration;
   /** The services that nodes call, and the network in between. Only present in the `process` world. */

@@ -55,6 +55,15 @@ export type Limit =
   /** Open file descriptors. */
   | { readonly kind: 'files'; readonly count: number };
 
+/** A fault in the names that a node looks up. Its own host name is in its `/etc/hosts`. */
+export interface DnsFault {
+  readonly kind: 'dns';
+  /** Each answer comes this many nanoseconds late. Default: each lookup fails at once with a temporary error. */
+  readonly delay?: Nanos;
+  /** A node that starts meanwhile has no entry of its own in that file. */
+  readonly hidesOwnName?: true;
+}
+
 /** Maps each node to the nodes whose packets it drops. One-directional, like a grudge in Jepsen. */
 export type Grudge = ReadonlyMap<NodeId, readonly NodeId[]>;
 
@@ -97,9 +106,13 @@ type ProcessFault =
 
 /** The argument of `Cluster.inject`. */
 export type FaultSpec =
-  | (OnNodes & (ProcessFault | (Disturbance & ToPeers) | DiskFault | Limit))
+  | (OnNodes & (ProcessFault | (Disturbance & ToPeers) | DiskFault | DnsFault | Limit))
   /** Sends `share` of the nodes' messages again within `within` nanoseconds, even if the receiver has restarted since. */
   | (OnNodes & { readonly kind: 'redelivery'; readonly share: number; readonly within: Nanos })
+  /** SIGSTOP for one of `Cluster.processesOf`. Healing sends SIGCONT. */
+  | { readonly kind: 'pause-process'; readonly node: NodeId; readonly process: number }
+  /** SIGKILL for one of `Cluster.processesOf`. There is nothing to heal. */
+  | { readonly kind: 'kill-process'; readonly node: NodeId; readonly process: number }
   /** Drops packets between nodes. Clients are not affected. */
   | { readonly kind: 'cut'; readonly grudge: Grudge }
   /**

@@ -29,7 +29,16 @@ interface Cause {
   readonly output: RegExp;
   /** The damage remains after the fault is healed. */
   readonly permanent?: true;
+  /** Programs have too many words for it, so it explains any exit that the program has chosen. */
+  readonly explainsOrderlyExits?: true;
+  /** It also explains an exit with this signal, which a shell passes on from its command. */
+  readonly signal?: string;
+  /** How long after the heal it can still end a process. Default: `exitGracePeriod`. */
+  readonly outlasts?: Nanos;
 }
+
+/** A JVM remembers a failed lookup for 10 s (`networkaddress.cache.negative.ttl`), and then takes a moment to exit. */
+export const dnsGracePeriod: Nanos = 11_000_000_000;
 
 const damage: Cause = {
   output: /damage|corrupt|checksum|\bcrc\b|truncated|unexpected end|bad file format|short read|SyntaxError/i,
@@ -44,6 +53,12 @@ const causes: Partial<Readonly<Record<Capability, Cause>>> = {
   'disk-rot': damage,
   memory: { output: /\bENOMEM\b|out of memory|cannot allocate memory/i },
   files: { output: /\bE[MN]FILE\b|too many open files/i },
+  dns: {
+    output: /\bEAI_AGAIN\b|\bESERVFAIL\b|UnknownHost|name resolution|\blookup \S+ on\b/i,
+    explainsOrderlyExits: true,
+    outlasts: dnsGracePeriod,
+  },
+  'kill-process': { output: /\bSIGKILL\b|signal: killed|signal 9\b/, explainsOrderlyExits: true, signal: 'SIGKILL' },
 };
 
 /** The needs of a nemesis that can be fatal to its target nodes. They are recorded as `Fault.mayKill`. */
@@ -128,18 +143,25 @@ function deathOf(event: NodeEvent, history: Course): Death {
 
 /** Finds the fault whose error the node's last output names, or else one that was active and can be fatal. */
 function injectedErrorAt(event: NodeEvent, history: Course): { readonly cause?: Fault; readonly suspect?: Fault } {
-  const { at, node, name: lastOutput = '' } = event;
+  const { at, node } = event;
   let suspect: Fault | undefined;
   for (const fault of injectedFaults(history)) {
     if (!fault.nodes.includes(node) || at < fault.from) continue;
-    for (const { output, permanent } of (fault.mayKill ?? []).flatMap((need) => causeOf(need) ?? [])) {
-      const active = permanent === true || fault.until === undefined || at < fault.until;
-      const affected = active || at - lastAffectedAt(fault.until as Nanos, event, history.events) <= exitGracePeriod;
-      if (affected && output.test(lastOutput)) return { cause: fault };
-      if (active) suspect ??= fault;
+    for (const cause of (fault.mayKill ?? []).flatMap((need) => causeOf(need) ?? [])) {
+      const active = cause.permanent === true || fault.until === undefined || at < fault.until;
+      const affected =
+        active ||
+        at - lastAffectedAt(fault.until as Nanos, event, history.events) <= (cause.outlasts ?? exitGracePeriod);
+      if (affected && explains(cause, event)) return { cause: fault };
+      if (active && !cause.explainsOrderlyExits) suspect ??= fault;
     }
   }
   return suspect === undefined ? {} : { suspect };
+}
+
+function explains({ output, explainsOrderlyExits, signal }: Cause, exit: NodeEvent): boolean {
+  if (output.test(exit.name ?? '') || (explainsOrderlyExits && !isFatal(exit))) return true;
+  return signal !== undefined && fatalSignalOf(exit) === signal;
 }
 
 /** A workload's hooks have a prefix. */

@@ -93,6 +93,8 @@ export interface StepControls {
   readonly rules: readonly Checker[];
   /** The rounds that a search plays in place of drawn ones, as in a replay. */
   readonly rounds?: readonly Round[] | undefined;
+  /** Whether the real time of a search is over. It is asked after each round, and the history stores those that were played. */
+  isTimeUp?(): boolean;
   /** See `Steps.pacesWorkload`. */
   readonly workload?: PacedWorkload;
   /** The duration of the scenario. */

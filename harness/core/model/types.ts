@@ -349,9 +349,9 @@ export interface Continuation {
   readonly elapsed: Nanos;
 }
 
-/** How often the earlier trials of a search have had each kind of round, move, hook, crash site and witness. The next prefers the rare ones. */
+/** How often the earlier trials of a search have had each kind of round, situation, move, hook, crash site and witness. The next prefers the rare ones. */
 export type Tried = Readonly<
-  Partial<Record<'rounds' | 'moves' | 'hooks' | 'sites' | 'witnesses', Readonly<Record<string, number>>>>
+  Partial<Record<'rounds' | 'situations' | 'moves' | 'hooks' | 'sites' | 'witnesses', Readonly<Record<string, number>>>>
 >;
 
 /** The settings of a run that differ from its scenario. */

@@ -52,16 +52,18 @@ export type SearchCoverage = {
   readonly remarks: readonly string[];
   /** How often each crash site was waited for, by its activity and name. */
   readonly sites?: Counts;
+  /** How many rounds had each situation (`workloads/search/draw/situations.ts`). */
+  readonly situations?: Counts;
 };
 
 export type Counts = Readonly<Record<string, number>>;
 
 export const itemsUnder = (counts: SearchCounts, heading: Heading): Counts => (counts[heading] ?? {}) as Counts;
 
-export function triedIn({ counts, sites }: SearchCoverage, witnesses: readonly Witness[]): Tried {
+export function triedIn({ counts, sites, situations }: SearchCoverage, witnesses: readonly Witness[]): Tried {
   const { rounds, moves, hooks } = counts as Partial<Record<Heading, Counts>>;
   const seen = witnesses.filter(({ isOfSearch, seen }) => isOfSearch && seen > 0).map(({ id, seen }) => [id, seen]);
-  return defined({ rounds, moves, hooks, sites, witnesses: Object.fromEntries(seen) });
+  return defined({ rounds, situations, moves, hooks, sites, witnesses: Object.fromEntries(seen) });
 }
 
 /** The note that ends the rounds of a run. Data: a `SearchCoverage`. */
@@ -75,9 +77,10 @@ export const addCoverage = (a: SearchCoverage, b: SearchCoverage): SearchCoverag
   goals: addWitnesses([...a.goals, ...b.goals]),
   remarks: [...new Set([...a.remarks, ...b.remarks])],
   ...((a.sites ?? b.sites) && { sites: addCounts(a.sites ?? {}, b.sites ?? {}) }),
+  ...((a.situations ?? b.situations) && { situations: addCounts(a.situations ?? {}, b.situations ?? {}) }),
 });
 
-const addCounts = (some: Counts, others: Counts): Counts => merge(some, others, (one, other) => one + other);
+export const addCounts = (some: Counts, others: Counts): Counts => merge(some, others, (one, other) => one + other);
 
 export const missedGoals = ({ goals }: SearchCoverage): string[] =>
   goals.filter(({ seen }) => seen === 0).map(({ lack }) => lack);

@@ -3,7 +3,6 @@
 import { once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
 import type { RunResult } from '../../core/model/finding.ts';
-import type { Changes } from '../../core/model/types.ts';
 import type { ProgramHits } from '../../core/model/world.ts';
 import { fileLabelOf } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
@@ -20,6 +19,8 @@ import type { Trial } from './trial.ts';
 
 /** How long a trial may keep running after another one has ended the search. */
 const overtimeMs = 5000;
+/** The first trials bring about the witnesses, so they may begin rounds for this long after the time of the search. */
+const firstTrialsOvertimeMs = 30_000;
 
 export function searchInSimulator(pool: Pool, job: Job): SearchPlayer {
   const session = createSession(pool, job);
@@ -27,7 +28,7 @@ export function searchInSimulator(pool: Pool, job: Job): SearchPlayer {
   const { overrides } = job;
   const drawsRounds = overrides.isTrial === true && (overrides.rounds ?? overrides.duration) === undefined;
   /** What the earlier trials have decided about each one that is running or kept, by its seed. */
-  const adjustments = new Map<number, Pick<Changes, 'duration' | 'tried'>>();
+  const adjustments = new Map<number, Pick<Job['overrides'], 'duration' | 'tried' | 'rounds'>>();
   const jobFor = (seed: number): Job => ({
     ...job,
     overrides: { ...overrides, ...adjustments.get(seed) },
@@ -46,10 +47,12 @@ export function searchInSimulator(pool: Pool, job: Job): SearchPlayer {
       // Until a trial has ended, the search has no other progress to show.
       const beat = (doing: string): unknown => ended.aborted || heartbeat(peers.trials === 0 ? doing : undefined);
       const own = createSession(pool, { ...jobFor(seed), errors: [], heartbeat: beat });
-      const trial = { seed, peers, twice, ...defined({ worst, hits: code?.hits() }) };
+      const endsAfterMs = timeLeft / 1e6 + (peers.trials === 0 ? firstTrialsOvertimeMs : 0);
+      const trial = { seed, peers, twice, endsAfterMs, ...defined({ worst, hits: code?.hits() }) };
       const result = await unlessAbandoned(performTrial(own, trial), ended);
       job.errors.push(...own.job.errors);
       if (result?.kind !== 'trial') return undefined;
+      adjustments.set(seed, defined({ duration, tried, rounds: result.rounds }));
       peers = addEfforts(peers, result.effort ?? noEffort);
       for (const hits of result.hits ?? []) code?.add(hits);
       return result;
@@ -85,7 +88,12 @@ export function searchInSimulator(pool: Pool, job: Job): SearchPlayer {
 
 async function performTrial(
   session: Session,
-  trial: Pick<TrialPlan, 'seed' | 'worst'> & { peers: Effort; twice: boolean; hits?: readonly ProgramHits[] },
+  trial: Pick<TrialPlan, 'seed' | 'worst'> & {
+    peers: Effort;
+    twice: boolean;
+    endsAfterMs: number;
+    hits?: readonly ProgramHits[];
+  },
 ): Promise<TaskResult | undefined> {
   const task = { kind: 'trial', ...session.base, ...trial } as const;
   const result = await attempt(session, task);

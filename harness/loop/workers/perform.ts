@@ -1,5 +1,6 @@
 /** Executes tasks in the simulator. A history is returned only if the task asks for it, because copying one to another thread is slow. */
 
+import { storedRoundsOf } from '../../core/measure/episodes.ts';
 import { formatCount } from '../../core/measure/format.ts';
 import { isSystem } from '../../core/model/target-kinds.ts';
 import type { TrialProbes } from '../../core/model/world.ts';
@@ -19,10 +20,11 @@ import { seedText } from '../../core/util/random.ts';
 import { firstDifference, firstDifferenceOfService } from '../../run/first-difference.ts';
 import type { NamedTest, Registries } from '../../run/registry.ts';
 import { type FullRunResult, type RunConfig, runOnce } from '../../run/run.ts';
-import { isUsageError, type Overrides, runConfigOf } from '../../run/run-config.ts';
+import { isUsageError, type Overrides, runConfigOf, withControls } from '../../run/run-config.ts';
 import { CodeLedger } from '../../worlds/sim/linux/coverage/ledger.ts';
 import { withFewAnomalies } from '../results/runs.ts';
 import { limitCost } from '../search/cost.ts';
+import { realMs } from '../search/cpu-time.ts';
 import { type Trial, trialOf } from '../search/trial.ts';
 import { failedAt, runScript } from '../shrink/seeded-script.ts';
 import { type ShrinkProgress, shrink } from '../shrink/shrink.ts';
@@ -43,6 +45,8 @@ export interface Context {
   readonly progress: ProgressListener | undefined;
   /** Stops a task on the main thread. A worker is terminated instead. */
   readonly signal: AbortSignal | undefined;
+  /** See `StepControls.isTimeUp`. */
+  readonly isTimeUp?: () => boolean;
 }
 
 /** An error in a run is returned as a `CrashResult`. */
@@ -84,9 +88,10 @@ async function record(context: Context, task: TaskOf<'record'>): Promise<TaskRes
   return { kind: 'record', run: told, ...(brief ? {} : { lines }), ...defined({ differs, failedAgain }) };
 }
 
-async function trial(context: Context, task: TaskOf<'trial'>): Promise<TaskResult> {
-  const first = await executeTrial(context, task);
+async function trial(given: Context, { endsAfterMs, ...task }: TaskOf<'trial'>): Promise<TaskResult> {
+  const first = await executeTrial(given, task, endsAfterMs);
   if (task.twice !== true || first.kind !== 'trial' || first.run.valid !== 'valid') return first;
+  const context = { ...given, overrides: { ...given.overrides, ...defined({ rounds: first.rounds }) } };
   const again = await executeTrial(context, task);
   // A repetition that was stopped has no hash to compare.
   if (again.kind !== 'trial' || again.run.hash === undefined) return again;
@@ -96,7 +101,11 @@ async function trial(context: Context, task: TaskOf<'trial'>): Promise<TaskResul
   return again.run.valid === 'valid' ? { ...first, differs } : { ...again, run: asUnrepeatable(again.run, differs) };
 }
 
-async function executeTrial(context: Context, task: TaskOf<'trial'>): Promise<TaskResult> {
+async function executeTrial(
+  context: Context,
+  task: TaskOf<'trial'>,
+  endsAfterMs = Number.POSITIVE_INFINITY,
+): Promise<TaskResult> {
   const { seed, limitMs, peers, stuck, hits, worst } = task;
   const codeWatch = hits && new CodeLedger(hits);
   const timeout = limitMs === undefined ? undefined : AbortSignal.timeout(limitMs);
@@ -106,8 +115,11 @@ async function executeTrial(context: Context, task: TaskOf<'trial'>): Promise<Ta
   const holdLogs: RunConfig['holdLogs'] = (read) => {
     readLogs = read;
   };
+  const end = realMs() + endsAfterMs;
+  let wasTimeUp = false;
+  const isTimeUp = (): boolean => (wasTimeUp = realMs() > end);
   const result = await runTest(
-    { ...context, signal },
+    { ...context, signal, isTimeUp },
     { seed },
     cost && { watchEvents: cost.watch, holdLogs, followsVerdict: peers.trials > 0, ...defined({ codeWatch }) },
   );
@@ -118,7 +130,8 @@ async function executeTrial(context: Context, task: TaskOf<'trial'>): Promise<Ta
   const played = trialOf(run, history);
   const mayBeStored = run.valid !== 'valid' || (worst !== undefined && recordsOf(run, worst).length > 0);
   const evidence = mayBeStored && { run: { ...run, history }, logs: readLogs() };
-  return { kind: 'trial', ...played, ...evidence, ...defined({ effort, hits: codeWatch?.hits() }) };
+  const rounds = wasTimeUp ? storedRoundsOf(history) : undefined;
+  return { kind: 'trial', ...played, ...evidence, ...defined({ effort, rounds, hits: codeWatch?.hits() }) };
 }
 
 /** Shrinking may always cost this many times the failing run, or a long history would use up the limit with its first script. */
@@ -194,7 +207,7 @@ const crashOf = ({ seed, schedule }: Planned, message: string): CrashResult => (
 });
 
 export async function runTest(
-  { named, overrides, registry, progress, signal }: Context,
+  { named, overrides, registry, progress, signal, isTimeUp }: Context,
   plan: Planned,
   hooks: Pick<
     RunConfig,
@@ -203,8 +216,10 @@ export async function runTest(
 ): Promise<FullRunResult | CrashResult> {
   const { seed, schedule } = plan;
   try {
+    const config = runConfigOf(named, 'sim', overrides);
     const run = await runOnce({
-      ...runConfigOf(named, 'sim', overrides),
+      ...config,
+      scenario: isTimeUp === undefined ? config.scenario : withControls(config.scenario, { isTimeUp }),
       seed,
       registries: registry,
       heartbeat: (text) => progress?.(`seed ${seedText(seed)}: ${text}`),

@@ -6,6 +6,7 @@
 import type { KnownViolation, RunResult, ShrunkRun } from '../../core/model/finding.ts';
 import type { ProgramHits } from '../../core/model/world.ts';
 import type { WorstValue } from '../../core/nights/model.ts';
+import type { Round } from '../../core/search/round.ts';
 import type { HarnessError } from '../../core/util/errors.ts';
 import type { TestNames } from '../../run/registry.ts';
 import type { Overrides } from '../../run/run-config.ts';
@@ -40,6 +41,8 @@ export type Task = TaskBase &
         readonly seed: number;
         /** After this much real time, the run is given up as `overdue`. */
         readonly limitMs?: number;
+        /** After this much real time, no further round begins. */
+        readonly endsAfterMs?: number;
         /** What the trials so far have cost. This one is stopped if it costs far more. */
         readonly peers?: Effort;
         readonly stuck?: StuckEvent;
@@ -99,6 +102,14 @@ interface RecordResult {
   readonly failedAgain?: RunResult;
 }
 
+interface TrialResult extends Trial {
+  readonly kind: 'trial';
+  readonly effort?: Effort;
+  readonly hits?: readonly ProgramHits[];
+  /** Set if its time ran out. Another execution is the same only with these. */
+  readonly rounds?: readonly Round[];
+}
+
 interface ShrinkResult {
   readonly kind: 'shrink';
   /** Absent if the run no longer fails as a script. */
@@ -123,6 +134,6 @@ export type TaskResult =
   | { readonly kind: 'stuck'; readonly event: StuckEvent }
   | { readonly kind: 'play'; readonly run: RunResult }
   | RecordResult
-  | ({ readonly kind: 'trial'; readonly effort?: Effort; readonly hits?: readonly ProgramHits[] } & Trial)
+  | TrialResult
   | ShrinkResult
   | CrashResult;

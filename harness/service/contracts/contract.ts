@@ -4,6 +4,7 @@ import type { ResolvedStub } from '../../core/model/stack/stub.ts';
 import type { ClientFactory, Pattern, Scenario, Workload } from '../../core/model/target.ts';
 import type { NodeId, WorldKind } from '../../core/model/types.ts';
 import type { NodeGroup } from '../../core/search/groups.ts';
+import type { Tolerance } from '../../core/search/tolerances.ts';
 import type { ProgramDefinition } from '../client-program/definition.ts';
 import type { HttpOptions } from '../http/session.ts';
 import { mistake, preview } from '../mistakes.ts';
@@ -42,6 +43,8 @@ export interface ContractService {
   readonly hasLeads: boolean;
   /** Which of `upgrade` and `newMember` it has. Default: none. */
   readonly changes?: readonly string[];
+  /** Default: nothing. */
+  readonly tolerates?: readonly Tolerance[];
   readonly http: HttpOptions;
   readonly stubs: readonly ResolvedStub[];
   /** The operations and hooks of its `module`, if it has one. */

@@ -23,6 +23,7 @@ import {
   type AgentReply,
   type AgentRequest,
   agentSocket,
+  type CallRequest,
   heartbeatTimeoutMs,
   type StoreRequests,
 } from './agent/protocol.ts';
@@ -116,17 +117,11 @@ async function perform(request: Answered): Promise<Omit<AgentReply, 'id'>> {
       await probeCapture();
       return {};
     case 'capture':
-      capture = await startCapture(faults, request, reply);
-      return {};
     case 'flush-calls':
-      return { flushed: await captured().flush() };
     case 'trap-call':
-      await captured().arm(request.trap, request);
-      return {};
     case 'disarm-call':
-      return { matches: await captured().disarm(request.trap) };
     case 'release-call':
-      return { evidence: await captured().release(request.trap, request.isReset) };
+      return onCalls(request);
     case 'trap-file':
       await crashTraps.arm(request);
       return {};
@@ -171,6 +166,10 @@ async function perform(request: Answered): Promise<Omit<AgentReply, 'id'>> {
       return { evidence: await faults.probe(request.fault, request.isHealed) };
     case 'kill':
       return { evidence: await faults.kill(request.node) };
+    case 'processes':
+      return { processes: await faults.listProcesses(request.node) };
+    case 'kill-process':
+      return { evidence: await faults.killProcess(request.node, request.process) };
     case 'wipe':
       return { evidence: await faults.wipe(request.node, request.folder) };
     case 'corrupt':
@@ -218,6 +217,23 @@ async function perform(request: Answered): Promise<Omit<AgentReply, 'id'>> {
     case 'finish':
       shuttingDown = true;
       return { removed: await healAndRemove() };
+  }
+}
+
+async function onCalls(request: CallRequest): Promise<Omit<AgentReply, 'id'>> {
+  switch (request.do) {
+    case 'capture':
+      capture = await startCapture(faults, request, reply);
+      return {};
+    case 'flush-calls':
+      return { flushed: await captured().flush() };
+    case 'trap-call':
+      await captured().arm(request.trap, request);
+      return {};
+    case 'disarm-call':
+      return { matches: await captured().disarm(request.trap) };
+    case 'release-call':
+      return { evidence: await captured().release(request.trap, request.isReset) };
   }
 }
 

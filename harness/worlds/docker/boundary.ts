@@ -1,4 +1,5 @@
 /** Decides what a run's containers may reach outside it, has the fault agent block the rest, and notes what it has blocked. */
+
 import { type AllowedAddress, blockedConnectionNote } from '../../core/model/stack/allowed-address.ts';
 import type { SystemContainer } from '../../core/model/stack/container.ts';
 import type { Nanos, NodeId } from '../../core/model/types.ts';
@@ -7,6 +8,7 @@ import { defined } from '../../core/util/defined.ts';
 import { errorMessage, HarnessError } from '../../core/util/errors.ts';
 import type { Opening } from './agent/protocol.ts';
 import type { AgentLink } from './agent-link.ts';
+import { containersByAddress } from './nodes/addresses.ts';
 
 export interface Boundary {
   /** Whether any address outside the run is allowed. */
@@ -39,9 +41,9 @@ export function createBoundary(options: BoundaryOptions): Boundary | undefined {
     if (allowsAll && !ids.some(isInternal)) return;
     // The engine's resolver asks its name servers from inside a container.
     const lookups: Opening = { from: anyAddress, to: anyAddress, port: 53, onlyUdp: true };
-    const openings = Object.entries(addresses)
-      .filter(([id]) => !isInternal(id))
-      .flatMap(([, from]) => allowed.map(({ address, port }) => ({ from, to: address, ...defined({ port }) })));
+    const openings = [...containersByAddress(addresses)]
+      .filter(([, id]) => !isInternal(id))
+      .flatMap(([from]) => allowed.map(({ address, port }) => ({ from, to: address, ...defined({ port }) })));
     noteBlocked(options, agent, addresses);
     await agent
       .ask({ do: 'boundary', bridge: `pp-${run}`, prefix, openings: isIsolated ? [] : [lookups, ...openings] })
@@ -55,7 +57,7 @@ function noteBlocked(
   agent: AgentLink,
   addresses: Readonly<Record<NodeId, string>>,
 ): void {
-  const nodes = new Map(Object.entries(addresses).map(([id, address]) => [address, id]));
+  const nodes = containersByAddress(addresses);
   let named = 0;
   agent.onEvent(({ blocked }) => {
     const node = nodes.get(blocked?.from ?? '');

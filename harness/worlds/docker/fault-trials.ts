@@ -36,7 +36,8 @@ export async function tryFaults(engine: Engine, image: string, names: readonly s
     if (failure !== undefined) failures.set(name, failure);
   };
   try {
-    for (const [kind, fault] of Object.entries(faultsOn(image))) {
+    const [only] = (await cluster.processesOf?.('idle')) ?? [];
+    for (const [kind, fault] of Object.entries(faultsOn(image, only?.id ?? 0))) {
       await attempt(kind, () => cluster.inject({ kind, ...fault } as FaultSpec));
     }
     await attempt('torn-write', () => cluster.tearWrite('writer'));
@@ -66,8 +67,8 @@ type Trials = {
   [Kind in Exclude<FaultKind, 'control' | 'lost-answers' | keyof typeof impossible>]: Omit<FaultOf<Kind>, 'kind'>;
 };
 
-/** Faults that restart the node come last, because a failed restart would spoil the later trials. */
-function faultsOn(image: string): Trials {
+/** Faults that restart the node come last, because a failed restart would spoil the later trials. @param process of the node `idle` */
+function faultsOn(image: string, process: number): Trials {
   const node = 'idle';
   const nodes = [node];
   const grudge = new Map([['writer', nodes]]);
@@ -76,6 +77,7 @@ function faultsOn(image: string): Trials {
     hold: { grudge },
     stall: { nodes },
     reset: { nodes },
+    dns: { nodes, delay: 400e6 },
     slow: { nodes, mean: 50e6, jitter: 0 },
     loss: { nodes, share: 0.5 },
     duplication: { nodes, share: 0.5 },
@@ -93,6 +95,8 @@ function faultsOn(image: string): Trials {
     'disk-error': { nodes, share: 1 },
     'disk-ignores-sync': { nodes, share: 1 },
     pause: { nodes },
+    'pause-process': { node, process },
+    'kill-process': { node, process },
     kill: { nodes },
     stop: { nodes },
     'disk-rot': { nodes, corruption: { kind: 'bit-flip', bits: 1 } },

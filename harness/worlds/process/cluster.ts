@@ -197,6 +197,9 @@ export const unsupportedCapabilities: ReadonlyMap<Capability, string> = new Map<
   ['segment-reset', 'processes communicate over standard input and output, not over TCP'],
   ['lost-answers', 'processes communicate over standard input and output, not over TCP'],
   ['stall', 'processes communicate over standard input and output, not over TCP'],
+  ['dns', 'processes communicate over standard input and output, so they look up no names'],
+  ['pause-process', 'a node is one process, so use `pause`'],
+  ['kill-process', 'a node is one process, so use `kill`'],
   ['control', 'the Maelstrom protocol has no operator commands'],
   ['membership', 'the Maelstrom protocol fixes the membership at startup'],
 ]);

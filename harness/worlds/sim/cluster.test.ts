@@ -14,10 +14,13 @@ describe('the cluster', () => {
     expect(cluster.can.has('control')).toBe(true);
     expect([...cluster.cannot.keys()].sort()).toEqual([
       'cpu',
+      'dns',
       'files',
+      'kill-process',
       'lost-answers',
       'membership',
       'memory',
+      'pause-process',
       'segment-reset',
       'stall',
       'upgrade',

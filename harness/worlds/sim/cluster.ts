@@ -138,5 +138,8 @@ export const unsupportedFaults: ReadonlyMap<Capability, string> = new Map([
   ['upgrade', 'simulated nodes do not run from an image'],
   ['segment-reset', 'only for unmodified programs; the messages of mechanisms do not travel over TCP'],
   ['lost-answers', 'only for unmodified programs; the messages of mechanisms do not travel over TCP'],
+  ['dns', 'only for unmodified programs; mechanisms look up no names'],
+  ['pause-process', 'only for unmodified programs; a node of a mechanism is one process'],
+  ['kill-process', 'only for unmodified programs; a node of a mechanism is one process'],
   ['stall', 'the messages of simulated mechanisms do not travel over TCP; use `redeliver` instead'],
 ]);

@@ -72,6 +72,8 @@ export function contractOf<Promises extends Readonly<Record<string, unknown>>>(
       const maintenance = [...functions].filter(([, rule]) => rule.mayBeSeveral).map(([name]) => name);
       const given = { promises, service, has, maintenance, hookTimeout, timeout: milliseconds(settings.timeoutMs) };
       definition.validate?.(given, functionName);
+      if (service.tolerates?.length && definition.patterns.some((pattern) => 'hasSequences' in pattern))
+        throw mistake(`\`tolerates\` has no effect on ${owner}, which gets no rounds of faults.`, 'Remove it.');
       const hasOwnTimeout = (httpOptions.timeoutMs ?? service.http?.timeoutMs) !== undefined;
       const simulatedWait = hasOwnTimeout ? 0 : (definition.simulatedWait?.(service) ?? 0);
       return testsOf(definition, given, clientsOf(functions, inSession, settings, hookTimeout, simulatedWait));

@@ -67,7 +67,7 @@ export interface FunctionRule {
   /** Records the converted result. Default: as the output of a success. */
   completionOf?(result: Json): Completion;
   /** More fields for the function's argument. */
-  extras?(input: Json): object;
+  extras?(input: Json, key: string): object;
   /** The service cancels it after this many milliseconds. */
   cancelAfterMs?(input: Json): number;
   /** What it does to the hold of `input.owner` on `key`. An owner keeps its session while it holds anything. */

@@ -105,7 +105,7 @@ async function perform(
           key,
           input,
           session: opened,
-          ...user.extras?.(input),
+          ...user.extras?.(input, key),
         });
         if (user.returns !== undefined) return shaped(action, user, value);
         if (user.isHook && typeof value === 'function') {

@@ -32,9 +32,12 @@ export const generatedPattern = <Promises>(
       ...scenario,
       plan(given) {
         const plan = scenario.plan(given);
-        const nemeses = [...new Set([...(plan.nemeses ?? []), ...nemesesOfSearch(given.service.changes)])];
+        const nemeses = [...new Set([...(plan.nemeses ?? []), ...nemesesOfSearch(given.service)])];
         const steps: Plan['steps'] = (controls) =>
-          plan.steps({ ...controls, ...defined({ maintenance: given.maintenance }) });
+          plan.steps({
+            ...controls,
+            ...defined({ maintenance: given.maintenance, tolerates: given.service.tolerates }),
+          });
         return { ...plan, steps, nemeses, duration: defaultDuration, isOpenEnded: true, hasEpisodes: true };
       },
     },

@@ -57,7 +57,7 @@ export const definition: ContractDefinition<Promises> = {
   operations: {
     ...rowOperations,
     read: versionedRead,
-    write: { extras: (input) => ({ padding: paddingFor(input as number) }) },
+    write: { extras: (input, key) => ({ padding: paddingFor(input as number, key) }) },
     isPrimary: { isRead: true, returns: flag },
     readCopy: { ...versionedRead, isOptional: true },
     writeElsewhere: { isOptional: true },

@@ -8,6 +8,7 @@ import { clientsFor, newestKey } from '../../search/load.ts';
 import { nemesesOfReplicas } from '../../search/moves.ts';
 import { without } from '../../search/play/state.ts';
 import { runSearch } from '../../search/search.ts';
+import { floodKey, largeKey } from '../parts/rows/padding.ts';
 import { keysWrittenSince } from '../parts/rows/rows.ts';
 import { canReadCopies, failsOverByItself, groupsIn, mayDisturbPrimary } from './options.ts';
 import { backoffOf } from './rules/catch-up.ts';
@@ -91,7 +92,8 @@ function replicasOf(set: ReplicaSet, routing: Routing, { allows }: Overlaps): Re
     electsLeader: false,
     servesWithin: timeout,
     writeAt: (present) => (!includesPrimary || present.includes(routing.primary) ? [write()] : []),
-    floodAt: (_, writer) => set.change(set.entryOf(routing.primary), `flood${writer}`),
+    floodAt: (_, writer) => set.change(set.entryOf(routing.primary), floodKey(writer)),
+    writeLarge: () => set.change(set.entryOf(routing.primary), largeKey),
     readers: canReadCopies(set) || gateways.length === 0 ? members : gateways,
     readNewest: (node) => set.send({ action, key: newestKey(set), input: null, node }),
     audit: (nodes, since) => compareReplicas(set, nodes, readsToAudit(set, since, { write: action })),

@@ -19,7 +19,7 @@ interface ReplicationClient extends WithSession {
   read(call: ContractCall): Promise<VersionedValue>;
   /**
    * Stores `input` under `key` at `node`. Throw if too few replicas confirm it, because its outcome is then unknown. If you store `padding`
-   * beside it, the records vary in size, up to 100 KB.
+   * beside it, the records vary in size, up to 1 MB.
    */
   write(call: ContractCall<number> & { readonly padding?: string }): Promise<unknown>;
   /** Removes `key`. Return false if there was no such row, and the store then commits nothing. */

@@ -4,7 +4,7 @@ import type { Role } from '#harness/core/search/round';
 import type { Abilities } from '../abilities.ts';
 import type { Move } from '../moves.ts';
 import { allReturn, type RoundKind, repeat, silence, slowLinks, sometimes } from './kind.ts';
-import { after, type Draft, onceServed, requests, type Swarm } from './swarm.ts';
+import { after, type Draft, type Outage, onceServed, requests, type Swarm } from './swarm.ts';
 
 /**
  * Heals all outages, and then restarts all nodes if they may crash. A restart exposes data that is wrong only on disk.
@@ -89,6 +89,23 @@ const mixedFaults: RoundKind = {
   ],
 };
 
+/** A node alone cannot win a vote of its peers, but other nodes may decide for it. */
+const staleReturnShare = ({ groups }: Abilities): number => (groups.length > 1 ? 0.5 : 0.1);
+
+/** A node misses some writes, and returns when all that have them have been away for too long to be waited for. */
+function returnAlone({ abilities, random, between }: Swarm): Draft[] {
+  const leave = (): Move => {
+    const by = random.pick<Outage>(['partition', 'pause', 'pause', ...abilities.crashes.slice(0, 1)]);
+    return { do: 'leave', by, othersReturn: false };
+  };
+  return [
+    onceServed(0, random.pick<Role>(['leader', 'leader', 'follower']), leave()),
+    onceServed(between(0, 0.5), 'all', leave()),
+    after(between(1, 2), 'same', { do: 'return' }),
+    allReturn(between(0.5, 1.5)),
+  ];
+}
+
 /** The next node leaves before the last has caught up, so each bare majority must carry the data alone. */
 const overlappingOutages: RoundKind = {
   name: 'overlapping outages',
@@ -108,6 +125,7 @@ const overlappingOutages: RoundKind = {
       onceServed(between(0, 0.5), 'followers', leave()),
       oneReturns(between(0.5, 2)),
     ];
+    if (random.chance(staleReturnShare(swarm.abilities))) return returnAlone(swarm);
     return repeat(random.int(2, 5), () => [
       ...sometimes(swarm, 0.5, onceServed(0, 'leader', requests(random)), ...leaveTogether()),
       onceServed(upTo(0.5), random.chance(0.85) ? 'leader' : 'any', leave()),

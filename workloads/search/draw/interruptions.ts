@@ -1,8 +1,10 @@
 /**
- * The kind of round in which a fault comes in the middle of something: an election, a hook, or a node's catching up. Each takes a few
+ * The kind of round in which a fault comes in the middle of something: an election, a hook, a node's catching up, or a large write. Each takes a few
  * messages, so mixed faults rarely hit one. The group is then made to rely on what the interruption has left behind.
  */
 
+import type { Role, Trigger } from '#harness/core/search/round';
+import type { Abilities } from '../abilities.ts';
 import type { Move } from '../moves.ts';
 import { allReturn, type RoundKind, repeat, slowLinks, sometimes } from './kind.ts';
 import { after, anyHook, type Draft, type Outage, onceServed, requests, type Swarm } from './swarm.ts';
@@ -67,6 +69,25 @@ function catchUp(swarm: Swarm): Draft[] {
   ];
 }
 
+/** A node crashes when the replicas have a part of a write. At a random time, a simulated node would nearly always be idle. */
+function largeWrite({ abilities, random, upTo }: Swarm): Draft[] {
+  const trigger: Trigger = random.chance(0.75)
+    ? { on: 'file', calls: ['sync'], nth: random.int(1, 8) }
+    : { on: 'file', calls: ['write'], nth: random.int(1, 100) };
+  const role = random.pick<Role>(['leader', 'leader', 'leader', 'cause']);
+  return [
+    onceServed(upTo(0.1), 'leader', { do: 'send', what: 'large-writes', count: 1 }),
+    { trigger, delayMs: 0, role, move: { do: 'restart', by: random.pick(abilities.crashes) } },
+  ];
+}
+
+function activitiesOf(abilities: Abilities): ((swarm: Swarm) => Draft[])[] {
+  const { electsLeader, hooks, hasLargeWrites, triggers, moves } = abilities;
+  const ofLeaders = electsLeader ? [election, catchUp, ...(hooks.length > 0 ? [hook] : [])] : [];
+  const mayCrashInWrite = hasLargeWrites && triggers.includes('file') && moves.includes('restart');
+  return moves.includes('leave') ? [...ofLeaders, ...(mayCrashInWrite ? [largeWrite] : [])] : [];
+}
+
 export const interruptions: RoundKind = {
   name: 'interruptions',
   weight: 2,
@@ -74,10 +95,12 @@ export const interruptions: RoundKind = {
   rates: [0],
   hookShare: 0,
   endings: ['read', 'each-leads'],
-  isPossible: ({ moves, electsLeader }) => electsLeader && moves.includes('leave'),
+  isPossible: (abilities) => activitiesOf(abilities).length > 0,
   draw(swarm) {
     const { abilities, random } = swarm;
-    const activity = random.pick([election, catchUp, ...(abilities.hooks.length > 0 ? [hook] : [])]);
-    return [...sometimes(swarm, 0.85, slowLinks(swarm)), ...repeat(random.int(2, 4), () => activity(swarm))];
+    const activity = random.pick(activitiesOf(abilities));
+    // Slow links make a few messages take long enough. A large write does so by itself.
+    const slowShare = activity === largeWrite ? 0.2 : 0.85;
+    return [...sometimes(swarm, slowShare, slowLinks(swarm)), ...repeat(random.int(2, 4), () => activity(swarm))];
   },
 };

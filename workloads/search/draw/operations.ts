@@ -66,7 +66,7 @@ const rollingUpgrades: RoundKind = {
   },
 };
 
-/** One node after another is stopped gracefully and started again, while hooks are called. */
+/** One node after another is stopped gracefully and started again in a new container, while hooks are called. */
 const rollingRestarts: RoundKind = {
   name: 'rolling restarts',
   weight: 1,
@@ -78,9 +78,10 @@ const rollingRestarts: RoundKind = {
   draw(swarm) {
     const { abilities, random, upTo } = swarm;
     const role = random.pick<Role>(['follower', 'leader', 'any']);
+    const recreate = abilities.tolerates.includes('new-address') && random.chance(0.7) ? 'new-address' : 'same-address';
     return [
       ...repeat(abilities.stoppedNodes, () => [
-        onceServed(upTo(2), role, { do: 'roll' }),
+        onceServed(upTo(2), role, { do: 'roll', ...(abilities.recreates && { recreate }) }),
         ...(abilities.isReplicated ? swarm.followUps() : []),
       ]),
       { ...silence, delayMs: upTo(2) },
@@ -88,12 +89,13 @@ const rollingRestarts: RoundKind = {
   },
 };
 
-/** A node misses some work, and what the others do afterwards: maintenance, or a restart. Often nothing is written after that. */
+/** A node misses some work, and what the others do afterwards: maintenance, or a restart. Often nothing is written after that, and sometimes it returns as the leader is lost. */
 function drawAbsence(swarm: Swarm, work: Move): Draft[] {
   const { abilities, random, nemesis, between } = swarm;
   const { hooks, crashes } = abilities;
-  const soon = (move: Move): Draft => after(between(0.1, 0.5), 'leader', move);
+  const soon = (move: Move): Draft => after(between(0.1, 0.5), random.pick<Role>(['leader', 'follower']), move);
   const comeBack = random.chance(0.5) ? after : onceServed;
+  const replacesLeader = random.chance(0.3);
   return [
     onceServed(0, random.pick<Role>(['follower', 'follower', 'leader']), {
       do: 'leave',
@@ -104,7 +106,10 @@ function drawAbsence(swarm: Swarm, work: Move): Draft[] {
     ...sometimes(swarm, 0.7, silence),
     ...repeat(hooks.length > 0 ? random.int(0, 2) : 0, () => [soon(anyHook(swarm))]),
     ...(crashes.length > 0 ? sometimes(swarm, 0.3, soon({ do: 'restart', by: random.pick(crashes) })) : []),
-    comeBack(between(0.2, 2), 'all', { do: 'return' }),
+    replacesLeader
+      ? comeBack(between(0.2, 2), 'leader', { do: 'leave', by: nemesis(), othersReturn: true })
+      : comeBack(between(0.2, 2), 'all', { do: 'return' }),
+    ...(replacesLeader ? [onceServed(0, 'all', { do: 'return' })] : []),
     ...sometimes(swarm, 0.2, ...swarm.anySteps()),
   ];
 }

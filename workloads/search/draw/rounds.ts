@@ -1,6 +1,9 @@
 /** The generator. Its rounds depend only on the abilities and the seed, and never on how earlier rounds of the run went. */
 
-import type { Round } from '#harness/core/search/round';
+import { clamp, countBy } from 'es-toolkit';
+import type { Tried } from '#harness/core/model/types';
+import { addCounts } from '#harness/core/search/coverage';
+import type { Ending, Round } from '#harness/core/search/round';
 import type { Random } from '#harness/core/util/random';
 import type { Abilities } from '../abilities.ts';
 import { pickOrLeastTried, weighted } from '../draws.ts';
@@ -10,7 +13,9 @@ import { faultKinds, faultsOfPrimary, longOutages, lostPrimaries, singleFaults }
 import { acrossGroups } from './groups.ts';
 import { interruptions } from './interruptions.ts';
 import type { RoundKind } from './kind.ts';
+import { failingMachines } from './machines.ts';
 import { busyAbsences, operationKinds } from './operations.ts';
+import { situationsIn, withRarestSituation } from './situations.ts';
 import { after, drawSwarm } from './swarm.ts';
 import { kindFor, kindsFor, plainUpgrade, stillWanted, wantedInTrial } from './wanted.ts';
 
@@ -25,10 +30,13 @@ const weightOfNeededSingleFaults = 30;
 const firstTrials = { ofEachKind: 8, share: 0.5 };
 /** The shares of trials that begin with an upgrade or a crash of all nodes, because a bug may be only in the new release or after a recovery. */
 const laterStarts = { upgraded: 0.25, restarted: 0.1 };
+/** The share of a search's trials that take, of this many rounds, the one with the rarest situation. */
+const rareSituations = { share: 0.25, candidates: 200 };
 const hookIntervalsMs = [100, 300, 1000];
+const slowServices = { fromMs: 2000, maxSlowness: 10 };
 
 /** All kinds, in the order in which a long run first plays them. A single fault is the easiest to understand. */
-const roundKinds = [...faultKinds, ...operationKinds, interruptions];
+const roundKinds = [...faultKinds, ...operationKinds, interruptions, failingMachines];
 
 export const possibleKinds = (abilities: Abilities): RoundKind[] =>
   roundKinds.filter((kind) => kind.isPossible(abilities));
@@ -70,8 +78,21 @@ export function* drawRounds(abilities: Abilities, random: Random, burstMs: numbe
 /** The rounds of short trials, one after another on one cluster. */
 export function* drawTrialsInARow(abilities: Abilities, random: Random, burstMs: number): IterableIterator<Round> {
   yield* drawWanted(abilities, random, wantedInTrial(abilities, random));
-  for (;;) yield* drawFreeTrial(abilities, random, burstMs);
+  for (let { tried } = abilities; ; ) {
+    const rounds = drawFreeTrial({ ...abilities, tried }, random, burstMs);
+    yield* rounds;
+    tried = withRounds(tried, rounds);
+  }
 }
+
+const withRounds = (tried: Tried, rounds: readonly Round[]): Tried => ({
+  ...tried,
+  rounds: addCounts(
+    tried.rounds ?? {},
+    countBy(rounds, ({ kind }) => kind),
+  ),
+  situations: addCounts(tried.situations ?? {}, countBy(rounds.flatMap(situationsIn), String)),
+});
 
 /** The rounds of one trial on a fresh cluster. Missing witnesses come first. */
 export function drawTrial(abilities: Abilities, random: Random, burstMs: number): Round[] {
@@ -103,12 +124,24 @@ function drawFreeTrial(abilities: Abilities, random: Random, burstMs: number): R
     const rounds = Array.from({ length: random.int(...longTrials.rounds) }, () => drawRound(random.pick(kinds)));
     return [drawBurst(abilities, random, burstMs), ...rounds];
   }
+  const rare = drawRareSituation(abilities, random, kinds);
+  if (rare !== undefined) return [rare];
   const kind = pickKind(random, kinds, abilities);
   const others = kinds.filter((other) => other !== kind);
   const length = kind.earlierRounds === undefined || others.length === 0 ? 0 : random.int(0, kind.earlierRounds);
   // Each kind has the same chance, since the rare ones leave the most behind.
   const earlier = Array.from({ length }, () => drawRound(random.pick([...new Set(others)])));
   return [...earlier, ...Array.from({ length: kind.trials.rounds }, () => drawRound(kind))];
+}
+
+function drawRareSituation(abilities: Abilities, random: Random, kinds: readonly RoundKind[]): Round | undefined {
+  const cheap = kinds.filter(({ trials: { rounds, cost = 1 } }) => rounds === 1 && cost === 1);
+  const { tried, isReplicated } = abilities;
+  if (tried.situations === undefined || !isReplicated || cheap.length === 0) return undefined;
+  if (!random.chance(rareSituations.share)) return undefined;
+  const drawRound = createDrawer(abilities, random);
+  const candidates = Array.from({ length: rareSituations.candidates }, () => drawRound(random.pick(cheap)));
+  return withRarestSituation(candidates, tried);
 }
 
 function pickKind(random: Random, kinds: readonly RoundKind[], abilities: Abilities): RoundKind {
@@ -131,10 +164,12 @@ function createDrawer(given: Abilities, random: Random): (kind: RoundKind) => Ro
     return {
       kind: kind.name,
       stream: drawStream(random),
-      rate: abilities.isReplicated ? Math.ceil(random.pick(kind.rates) * abilities.rate) : abilities.rate,
+      rate: abilities.isReplicated
+        ? Math.ceil((random.pick(kind.rates) * abilities.rate) / slownessOf(abilities))
+        : abilities.rate,
       ...drawHooks(abilities, random, kind.hookShare),
       steps: drafts.map((draft) => ({ stream: drawStream(random), ...draft })),
-      ending: abilities.electsLeader ? random.pick(kind.endings) : 'read',
+      ending: abilities.electsLeader ? drawEnding(kind, abilities, random) : 'read',
     };
   };
 }
@@ -150,6 +185,18 @@ const drawBurst = (abilities: Abilities, random: Random, lengthMs: number): Roun
 });
 
 const drawHooks = (abilities: Abilities, random: Random, share: number): Pick<Round, 'hooksEveryMs'> =>
-  abilities.hasBackgroundHooks && random.chance(share) ? { hooksEveryMs: random.pick(hookIntervalsMs) } : {};
+  abilities.hasBackgroundHooks && random.chance(share)
+    ? { hooksEveryMs: Math.round(random.pick(hookIntervalsMs) * slownessOf(abilities)) }
+    : {};
+
+/** The rounds of a service that reacts slowly are long, and at the usual rates their load and audits would take most of the time. */
+const slownessOf = ({ reactsWithinMs }: Abilities): number =>
+  clamp(reactsWithinMs / slowServices.fromMs, 1, slowServices.maxSlowness);
+
+/** Making each node lead takes several timeouts, which for a slow service is many times as long as the faults of the round. */
+function drawEnding({ endings }: RoundKind, abilities: Abilities, random: Random): Ending {
+  const slowness = slownessOf(abilities);
+  return slowness === 1 || random.chance(1 / slowness) ? random.pick(endings) : 'read';
+}
 
 const drawStream = (random: Random): number => random.int(0, 999_999_999);

@@ -94,6 +94,13 @@ function stepsFor({ abilities, random, between }: Swarm, means: Means): Draft[] 
     }
     case 'damage':
       return [onceServed(between(0.5, 2), 'any', { do: 'damage', by: means.by })];
+    case 'move':
+      return [onceServed(between(0.5, 1), 'leader', means.move), allReturn(Math.max(1000, between(0.5, 1.5)))];
+    case 'lose-leader':
+      return [
+        onceServed(0, 'leader', { do: 'leave', by: 'partition', othersReturn: false }),
+        onceServed(between(0.5, 1), 'all', { do: 'return' }),
+      ];
     case 'call-each':
       return [after(random.int(100, 500), 'any', { do: 'call-each' })];
     case 'change-members':

@@ -37,6 +37,8 @@ export interface MoveDefinition<Name extends string = string, Shape extends z.Zo
     /** @param role the leader, a follower, or the node at which the trigger fired */
     draw(swarm: Swarm, role: Role): { readonly role: Role; readonly fields: FieldsOf<Shape> };
   };
+  /** Set if the rounds of failing machines draw it. */
+  onFailingMachine?(swarm: Swarm): MachineFault<FieldsOf<Shape>>;
   /** A search that could make it, but has not, is partial. So is one whose world only lacks the `capability`. */
   readonly goal?: { readonly rounds: string; readonly capability?: Capability };
   /** What its faults are meant to hit, which a result counts. With `lackAt`, a step of a steps file must hit something. */
@@ -51,6 +53,12 @@ export interface MoveDefinition<Name extends string = string, Shape extends z.Zo
   cheaper?(fields: FieldsOf<Shape>): CheaperMove | undefined;
   plainer?(fields: FieldsOf<Shape>): StoredMove | undefined;
   play(context: MoveContext, fields: FieldsOf<Shape>): Promise<void> | void;
+}
+
+export interface MachineFault<Fields> {
+  readonly fields: Fields;
+  /** The least time for which it should last. Default: only the service's timeout decides. */
+  readonly lastsMs?: number;
 }
 
 /** The values of the fields. An optional one is absent, and never undefined, so that a move is JSON. */

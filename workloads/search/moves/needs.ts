@@ -2,6 +2,7 @@
 
 import type { Capability } from '#harness/core/faults/cluster';
 import type { StepControls } from '#harness/core/model/steps';
+import type { Tolerance } from '#harness/core/search/tolerances';
 import type { Abilities } from '../abilities.ts';
 import type { Generation } from '../generation.ts';
 
@@ -10,11 +11,13 @@ export interface Need {
   readonly text: string;
   /** Only a service with replicas can meet it. */
   readonly isOfReplicas?: true;
+  /** Only a service that lists this can meet it. */
+  readonly tolerance?: Tolerance;
   isMet(subject: Subject): boolean;
 }
 
 /** The service under test, in its world. */
-export interface Subject extends Omit<Abilities, 'moves' | 'unmetNeeds'> {
+export interface Subject extends Omit<Abilities, 'moves' | 'unmetNeeds' | 'wanted'> {
   readonly controls: StepControls;
   readonly generation: Generation;
 }
@@ -34,4 +37,12 @@ export const crashingReplicas = ofReplicas('replicas and `survives`', ({ crashes
 export const worldWith = (capability: Capability, text: string): Need => ({
   text,
   isMet: ({ controls }) => controls.cluster.can.has(capability),
+});
+
+export const killableNodes: Need = { text: 'nodes that survive a kill', isMet: ({ stoppedNodes }) => stoppedNodes > 0 };
+
+export const tolerated = (name: Tolerance): Need => ({
+  text: `'${name}' in \`tolerates\``,
+  tolerance: name,
+  isMet: ({ tolerates }) => tolerates.includes(name),
 });

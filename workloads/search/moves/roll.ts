@@ -1,27 +1,56 @@
 /** A node that has not had its turn in this round is stopped gracefully, and starts again. */
 
+import { z } from 'zod';
+import type { NodeId } from '#harness/core/model/types';
+import type { Abilities } from '../abilities.ts';
 import type { MoveContext } from '../play/state.ts';
 import { nameOf } from '../play/words.ts';
-import type { MoveDefinition } from './definition.ts';
+import type { FieldsOf, MoveDefinition, Reason } from './definition.ts';
+import { killableNodes } from './needs.ts';
 import { endDisruptions, takeAway } from './parts/outages.ts';
-import { nextToStop, nodesToStop } from './parts/stops.ts';
+import { nextToStop, nodesToRecreate, nodesToStop, recreationNote } from './parts/stops.ts';
 
-export const roll: MoveDefinition<'roll'> = {
+const fields = {
+  /** It starts in a new container, which has only its volumes, if it has any. With `new-address`, that also has another address. */
+  recreate: z.enum(['same-address', 'new-address']).optional(),
+};
+type Move = FieldsOf<typeof fields>;
+
+export const roll: MoveDefinition<'roll', typeof fields> = {
   name: 'roll',
-  fields: {},
-  needs: [{ text: 'nodes that survive a kill', isMet: ({ stoppedNodes }) => stoppedNodes > 0 }],
+  fields,
+  needs: [killableNodes],
   nemeses: ['stop'],
+  whyNot,
   goal: { rounds: 'rolling restarts' },
+  plainer: ({ recreate }) => (recreate === undefined ? undefined : { do: 'roll' }),
   reaches: 'any group',
   play,
 };
 
-async function play(context: MoveContext): Promise<void> {
+function whyNot({ recreate }: Move, { recreates, tolerates }: Abilities): Reason | undefined {
+  if (recreate !== undefined && !recreates) return ['`recreate` needs a node with a volume', 'Give it a `dataFolder`.'];
+  if (recreate === 'new-address' && !tolerates.includes(recreate))
+    return ["a new address needs 'new-address' in `tolerates`", 'Promise that.'];
+  return undefined;
+}
+
+async function play(context: MoveContext, { recreate }: Move): Promise<void> {
   const { round, search, tell } = context;
   const waiting = nodesToStop(search, search.generation).filter((node) => !round.rolled.has(node));
   const node = nextToStop(context, waiting);
   if (node === undefined) return;
-  tell(`${nameOf(search, [node])} is stopped, and starts again`);
+  const isRecreated = recreate !== undefined && nodesToRecreate(search, search.generation).includes(node);
+  const getsNewAddress = recreate === 'new-address' && search.generation.tolerates?.includes(recreate) === true;
+  const where = ` in a new container${getsNewAddress ? ' with another address' : ''}, which has only its volumes`;
+  tell(`${nameOf(search, [node])} is stopped, and starts again${isRecreated ? where : ''}`);
   round.rolled.add(node);
-  await endDisruptions(round, await takeAway(round, [node], 'stop'));
+  const outages = await takeAway(round, [node], 'stop');
+  if (isRecreated && outages.length > 0) await recreateContainer(context, node, getsNewAddress);
+  await endDisruptions(round, outages);
+}
+
+async function recreateContainer({ search }: MoveContext, node: NodeId, getsNewAddress: boolean): Promise<void> {
+  await search.cluster.recreation?.apply(node, getsNewAddress);
+  search.note(recreationNote, { node, getsNewAddress });
 }

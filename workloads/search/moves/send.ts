@@ -9,8 +9,8 @@ import { countField, type FieldsOf, type MoveDefinition } from './definition.ts'
 import { replicas } from './needs.ts';
 
 const fields = {
-  /** Any operations of the load, or reads of the newest write. */
-  what: z.enum(['requests', 'reads']).default('requests'),
+  /** Any operations of the load, reads of the newest write, or writes of 1 MB. */
+  what: z.enum(['requests', 'reads', 'large-writes']).default('requests'),
   count: countField.max(10_000).default(1),
 };
 type Move = FieldsOf<typeof fields>;
@@ -20,6 +20,10 @@ export const send: MoveDefinition<'send', typeof fields> = {
   fields,
   needs: [replicas],
   isAuxiliary: true,
+  whyNot: ({ what }, { hasLargeWrites }) =>
+    what === 'large-writes' && !hasLargeWrites
+      ? ['only `replication` has large writes', 'Send `requests`.']
+      : undefined,
   inMixedFaults: {
     weight: 2,
     draw: ({ random }) => ({
@@ -36,6 +40,7 @@ export const send: MoveDefinition<'send', typeof fields> = {
 /** The time between two reads of a `send` move, as a fraction of `reactsWithin`. */
 const readInterval = 1 / 200;
 const mostRequests = 16;
+const nouns = { requests: 'request', reads: 'read', 'large-writes': 'large write' };
 
 export const drawCount = (random: Random): number => random.int(1, mostRequests);
 
@@ -43,11 +48,10 @@ async function play({ round, search, nodes, random, tell }: MoveContext, { what,
   const { replicas, reactsWithin } = search.generation;
   const node = nodes.find((one) => replicas?.electsLeader && search.clientNodes.includes(one));
   if (what === 'reads' && replicas?.readers.length === 0) return;
-  tell(
-    `${node === undefined ? 'the service' : nameOf(search, [node])} gets ${counted(count, what === 'reads' ? 'read' : 'request')}`,
-  );
+  tell(`${node === undefined ? 'the service' : nameOf(search, [node])} gets ${counted(count, nouns[what])}`);
   for (let sent = 0; sent < count; sent++) {
-    if (what === 'requests' || replicas === undefined) round.load.send(node, random);
+    if (what === 'large-writes' && replicas?.writeLarge !== undefined) round.load.track(replicas.writeLarge());
+    else if (what !== 'reads' || replicas === undefined) round.load.send(node, random);
     else {
       const reader = node ?? random.pick(replicas.readers);
       round.load.track(search.sleep(sent * readInterval * reactsWithin).then(() => replicas.readNewest(reader)));

@@ -9,12 +9,13 @@ import { seconds } from '#harness/core/model/define';
 import { hookFault } from '#harness/core/model/steps';
 import type { History, Nanos, NodeId } from '#harness/core/model/types';
 import { stepNote } from '#harness/core/search/round';
+import { isImpairment } from './disruptions.ts';
 import type { PlayState } from './state.ts';
 import { nameOf } from './words.ts';
 
 const longestPause = seconds(120);
 /** The faults under which every packet is still acknowledged. */
-const lossless = [hookFault, 'slow', 'pause', 'clock', 'lull', 'reset', 'disk-slow'];
+const lossless = [hookFault, 'slow', 'pause', 'clock', 'lull', 'reset', 'dns'];
 /** A backoff that takes less than this share of the allowed outage is waited for. */
 const toleratedShare = 0.25;
 
@@ -22,7 +23,7 @@ const toleratedShare = 0.25;
 export function endOfBackoff(history: Pick<History, 'faults'>): Nanos {
   let [silentSince, end] = [0, 0];
   for (const { nemesis, from, until } of injectedFaults(history).sort((a, b) => a.from - b.from)) {
-    if (lossless.includes(nemesis) || until === undefined) continue;
+    if (lossless.includes(nemesis) || isImpairment(nemesis) || until === undefined) continue;
     if (from > end) silentSince = from;
     end = Math.max(end, until + Math.min(longestPause, until - silentSince));
   }

@@ -13,10 +13,14 @@ export interface Disruption {
   heal(): Promise<void>;
 }
 
+/** The nemeses under which a node runs on, and may go on leading, although it may not be able to do its work. */
+export const isImpairment = (nemesis: string): boolean =>
+  ['disk-slow', 'disk-full', 'cpu', 'pause-process', 'kill-process'].includes(nemesis);
+
 /** The nodes that these have taken away, but whose processes still take requests, now or when they resume. */
 export const runningAmong = (disruptions: readonly Disruption[]): NodeId[] =>
   disruptions
-    .filter(({ nemesis }) => ['partition', 'pause', 'disk-slow'].includes(nemesis))
+    .filter(({ nemesis }) => ['partition', 'pause'].includes(nemesis) || isImpairment(nemesis))
     .flatMap(({ nodes }) => nodes);
 
 export class Disruptions {

@@ -34,7 +34,7 @@ export async function playRound(search: PlayState, plan: Round, deadline = Numbe
       movesMade += Number(await playStep(round, step));
     }
     if (plan.steps.length > 0 && movesMade === 0 && search.now() - start < milliseconds(1)) return false;
-    search.tally.count('rounds', plan.kind);
+    search.tally.countRound(plan);
     if (search.endedBecause !== undefined) await round.load.finish();
     else await endRound(round, plan.ending, start, createRandom(plan.stream).split('ending'));
     if (watches !== undefined && search.endedBecause === undefined) await awaitEvents(search, watches);

@@ -7,9 +7,12 @@ import { isOk } from '#harness/core/measure/outcomes';
 import { injectedFaults } from '#harness/core/measure/phases';
 import type { StepControls } from '#harness/core/model/steps';
 import type { Fault, History, Nanos } from '#harness/core/model/types';
+import type { Tolerance } from '#harness/core/search/tolerances';
 import { canInject, type FaultChoice } from '../faults.ts';
 import type { Generation } from '../generation.ts';
 import type { Damage } from '../moves/parts/damages.ts';
+import { nodesToStop, recreationNote } from '../moves/parts/stops.ts';
+import type { Move } from '../moves.ts';
 import { callsOf, hookSucceeded } from './calls.ts';
 
 export interface Aim {
@@ -38,8 +41,11 @@ export type Means = { readonly after?: readonly Means[] } & (
   | /** Default for `choice`: any. */
   { readonly do: 'fault'; readonly kind: string; readonly hitsAll?: boolean; readonly choice?: number }
   | { readonly do: 'damage'; readonly by: Damage }
-  | { readonly do: 'call-each' | 'change-members' | 'roll-back' }
+  | { readonly do: 'move'; readonly move: Move }
+  | { readonly do: 'call-each' | 'change-members' | 'roll-back' | 'lose-leader' }
 );
+
+type Span = Pick<Fault, 'from' | 'until'>;
 
 /** In the order in which they are tried. */
 export function aimsOf(controls: StepControls, generation: Generation): Aim[] {
@@ -51,6 +57,7 @@ export function aimsOf(controls: StepControls, generation: Generation): Aim[] {
     ...callsOf(controls, generation).map((call): Aim => ({ ...call, means: { do: 'call-each' }, needsRestart })),
     ...(generation.aims ?? []),
     ...aimsOfFaults(controls, generation),
+    ...aimsOfTolerances(controls, generation),
     ...aimsOfDamage(generation),
     ...aimsOfMembers(generation).map((aim) => ({ ...aim, needsRestart })),
   ];
@@ -111,6 +118,45 @@ const aimsOfFaults = (controls: StepControls, { faults }: Generation): Aim[] =>
       lackIn: (history) => `${untested(promise, what)}${whyNot(controls, history, kind)}`,
     }));
 
+/** The move that tests each, and when the history shows it. */
+const toleratedFaults: Record<Tolerance, { move: Move; what: string; timesIn(history: History): readonly Span[] }> = {
+  'full-disk': {
+    move: { do: 'fill-disk' },
+    what: 'no disk was full while clients wrote',
+    timesIn: (history) => faultsIn(history, 'disk-full'),
+  },
+  'killed-process': {
+    move: { do: 'kill-process' },
+    what: 'no process of a node with several was killed',
+    timesIn: (history) => faultsIn(history, 'kill-process'),
+  },
+  'late-dns': {
+    move: { do: 'late-dns' },
+    what: 'no node started while names did not resolve',
+    timesIn: (history) => faultsIn(history, 'dns').filter(({ options }) => options.ownName === 'hidden'),
+  },
+  'new-address': {
+    move: { do: 'roll', recreate: 'new-address' },
+    what: 'no node with a volume got a new address',
+    timesIn: ({ events }) =>
+      events
+        .filter(({ name, data }) => name === recreationNote && Object(data).getsNewAddress)
+        .map(({ at }) => ({ from: at, until: at })),
+  },
+};
+
+const aimsOfTolerances = (controls: StepControls, generation: Generation): Aim[] =>
+  (generation.tolerates ?? []).map((name) => {
+    const { move, what, timesIn } = toleratedFaults[name];
+    const why = nodesToStop(controls, generation).length === 0 ? ' (it needs nodes that survive a kill)' : '';
+    return {
+      name,
+      means: { do: 'move', move },
+      isSeenIn: (history) => timesIn(history).some((span) => wasServedAround(span, history)),
+      lackIn: () => `'${name}' of \`tolerates\` was not tested: ${what}${why}`,
+    };
+  });
+
 const promisedDamages = [
   { by: 'bit-flip', promise: 'toleratesDamagedMinority', what: 'no file of a replica was damaged' },
   { by: 'wipe', promise: 'toleratesWipedMinority', what: 'no disk of a replica was erased' },
@@ -139,7 +185,7 @@ const faultsIn = (history: History, nemesis: string): Fault[] =>
   injectedFaults(history).filter((fault) => fault.nemesis === nemesis);
 
 /** Each round ends with reads of what was written before its faults. */
-function wasServedAround({ from, until = Number.POSITIVE_INFINITY }: Fault, { operations }: History): boolean {
+function wasServedAround({ from, until = Number.POSITIVE_INFINITY }: Span, { operations }: History): boolean {
   const successes = operations.filter(isOk);
   return successes.some(({ calledAt }) => calledAt < from) && successes.some(({ calledAt }) => calledAt >= until);
 }

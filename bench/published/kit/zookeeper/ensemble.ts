@@ -1,5 +1,5 @@
 /** Three ZooKeeper servers, which take snapshots often enough for a run to have some. */
-import { type ConsensusOptions, consensus, defineService, type Target } from 'pitchpole';
+import { type ConsensusOptions, consensus, defineService, type Service, type Target } from 'pitchpole';
 import { java } from '../containers.ts';
 import { registers } from '../registers.ts';
 
@@ -9,10 +9,14 @@ const command = (reconfigures: boolean): string[] =>
   `/jre/bin/java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx256m -Dzookeeper.snapCount=5000
   -Dzookeeper.snapshot.trust.empty=true -Dreconfig=${reconfigures} -cp /app/jars/*:/app Server`.split(/\s+/);
 
-export const ensembleWith = (hooks: NonNullable<ConsensusOptions['hooks']>): Target =>
+export const ensembleWith = (
+  hooks: NonNullable<ConsensusOptions['hooks']>,
+  promises: Pick<Service, 'tolerates'> = {},
+): Target =>
   defineService({
     name: 'service',
     nodes: 3,
+    ...promises,
     container: (node, nodes) => ({
       ...java(),
       command: [...command(hooks.leave !== undefined), node, ...nodes],

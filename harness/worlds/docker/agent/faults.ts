@@ -37,6 +37,8 @@ export interface Faults extends PowerFaults {
   inject(lease: number, fault: Fault): Promise<Evidence>;
   heal(lease: number): Promise<Evidence>;
   kill(node: NodeId): Promise<Evidence>;
+  listProcesses: ProcessControl['list'];
+  killProcess: ProcessControl['killOne'];
   wipe(node: NodeId, folder: string): Promise<Evidence>;
   corrupt(node: NodeId, folder: string, corruption: Corruption): Promise<Evidence>;
   reset(nodes: readonly NodeId[], peers: readonly NodeId[] | undefined): Promise<Evidence>;
@@ -64,9 +66,12 @@ export function createFaults({ run, call, journal }: { run: string; call: Engine
       case 'hold':
       case 'disturb':
       case 'stall':
+      case 'dns':
         return traffic.inject(lease);
       case 'pause':
         return processes.pause(lease.nodes);
+      case 'pause-process':
+        return processes.pauseOne(lease.node, lease.process);
       case 'clock':
       case 'drift':
         return clocks.inject(lease);
@@ -83,9 +88,12 @@ export function createFaults({ run, call, journal }: { run: string; call: Engine
       case 'hold':
       case 'disturb':
       case 'stall':
+      case 'dns':
         return traffic.heal(lease);
       case 'pause':
         return processes.resume(lease.nodes);
+      case 'pause-process':
+        return processes.resume([lease.node]);
       case 'clock':
       case 'drift':
         return clocks.apply(lease.node);
@@ -130,6 +138,8 @@ export function createFaults({ run, call, journal }: { run: string; call: Engine
     },
     heal,
     kill: (node) => processes.kill(node),
+    listProcesses: processes.list,
+    killProcess: processes.killOne,
     wipe: (node, folder) => killAndEdit(context, processes, node, folder, empty),
     corrupt: (node, folder, corruption) =>
       killAndEdit(context, processes, node, folder, (path) => damage(path, corruption)),
@@ -172,8 +182,8 @@ export function createFaults({ run, call, journal }: { run: string; call: Engine
 }
 
 function laneOf(request: AgentRequest, journal: Journal): LaneName {
-  const forKind = (kind: Lease['kind'] | undefined): LaneName =>
-    kind === 'cut' || kind === 'hold' || kind === 'disturb' || kind === 'stall' ? 'packets' : 'machines';
+  const forKind = (kind = ''): LaneName =>
+    ['cut', 'hold', 'disturb', 'stall', 'dns'].includes(kind) ? 'packets' : 'machines';
   switch (request.do) {
     case 'restarted':
     case 'adopt':

@@ -1,6 +1,8 @@
 /** Kills, pauses and resumes a node's processes with signals, and verifies their state. */
+import type { NodeProcess } from '#harness/core/faults/cluster';
 import type { Evidence, NodeId } from '#harness/core/model/types';
 import type { AgentContext } from './context.ts';
+import { listProcesses } from './process-list.ts';
 import { containerPids, isAwake, isGone, isStopped, signal, waitForState } from './processes.ts';
 
 export interface ProcessControl {
@@ -9,7 +11,12 @@ export interface ProcessControl {
    */
   kill(node: NodeId, meanwhile?: (pid: number) => Promise<Evidence>): Promise<Evidence>;
   pause(nodes: readonly NodeId[]): Promise<Evidence>;
-  /** Resumes the given nodes, except those that another lease still pauses. */
+  /** See `Cluster.processesOf`. */
+  list(node: NodeId): Promise<NodeProcess[]>;
+  /** These two do nothing unless the process is in the node's container. */
+  pauseOne(node: NodeId, pid: number): Promise<Evidence>;
+  killOne(node: NodeId, pid: number): Promise<Evidence>;
+  /** Resumes the given nodes, except the nodes and processes that another lease still pauses. */
   resume(nodes: readonly NodeId[]): Promise<Evidence>;
   restarted(node: NodeId): Promise<void>;
 }
@@ -24,7 +31,28 @@ export function createProcessControl({ pidOf, running, leases, held }: AgentCont
   const pidsOf = async (nodes: readonly NodeId[]): Promise<number[]> =>
     (await running(nodes)).flatMap(({ pid }) => containerPids(pid));
 
+  const exited = (node: NodeId, pid: number): Evidence => ({
+    took: false,
+    nothingToDo: true,
+    how: `${node}: process ${pid} has exited`,
+  });
+
   return {
+    async list(node) {
+      const pid = await pidOf(node);
+      return pid === undefined ? [] : listProcesses(pid);
+    },
+    async pauseOne(node, pid) {
+      if (!(await pidsOf([node])).includes(pid)) return exited(node, pid);
+      const took = (await stop([pid])).length === 0;
+      return { took, how: `${node}: process ${pid} is ${took ? '' : 'not '}in state T (stopped)` };
+    },
+    async killOne(node, pid) {
+      if (!(await pidsOf([node])).includes(pid)) return exited(node, pid);
+      signal(pid, 'SIGKILL');
+      const took = (await waitForState([pid], isGone)).length === 0;
+      return { took, how: `${node}: process ${pid} ${took ? 'was killed' : 'is still alive'}` };
+    },
     async kill(node, meanwhile) {
       const pid = await pidOf(node);
       if (pid === undefined) return { took: true, how: `${node} was not running` };
@@ -58,7 +86,8 @@ export function createProcessControl({ pidOf, running, leases, held }: AgentCont
     },
     async resume(nodes) {
       const stillPaused = pausedNodes();
-      const pids = await pidsOf(nodes.filter((node) => !stillPaused.has(node)));
+      const all = await pidsOf(nodes.filter((node) => !stillPaused.has(node)));
+      const pids = all.filter((pid) => !leases('pause-process').some(({ process }) => process === pid));
       for (const pid of pids) signal(pid, 'SIGCONT');
       // A process that another fault kills meanwhile is no longer paused.
       const stragglers = await waitForState(pids, (state) => isAwake(state) || isGone(state));

@@ -12,7 +12,9 @@ import type {
   CrashPoint,
   DiskFault,
   Disturbance,
+  DnsFault,
   LinkTraffic,
+  NodeProcess,
 } from '#harness/core/faults/cluster';
 import type { CrashSite, ReachedSite, SiteReport } from '#harness/core/faults/crash-sites';
 import type { FileChange, FolderScan } from '#harness/core/model/stack/own-container';
@@ -49,6 +51,8 @@ export type Fault =
     }
   | { readonly kind: 'stall'; readonly nodes: readonly NodeId[] }
   | { readonly kind: 'pause'; readonly nodes: readonly NodeId[] }
+  | { readonly kind: 'pause-process'; readonly node: NodeId; readonly process: number }
+  | (DnsFault & { readonly nodes: readonly NodeId[] })
   /** `watched`: the node cannot be asked for its time, so the agent traces whether it reads the skewed clock. */
   | { readonly kind: 'clock'; readonly node: NodeId; readonly offset: Nanos; readonly watched: boolean }
   | { readonly kind: 'drift'; readonly node: NodeId; readonly ppm: number; readonly watched: boolean }
@@ -218,6 +222,10 @@ export type AgentRequest =
   | { readonly do: 'probe'; readonly fault: ProbedFault; readonly isHealed: boolean }
   /** Sends SIGKILL to every process in the node's container and waits for them to exit. */
   | { readonly do: 'kill'; readonly node: NodeId }
+  /** Returns `processes`. */
+  | { readonly do: 'processes'; readonly node: NodeId }
+  /** Sends SIGKILL to one of those, and waits for it to exit. */
+  | { readonly do: 'kill-process'; readonly node: NodeId; readonly process: number }
   /** Kills the node and empties the folder. */
   | { readonly do: 'wipe'; readonly node: NodeId; readonly folder: string }
   /** Kills the node and corrupts a file in the folder. */
@@ -321,6 +329,7 @@ export interface AgentReply {
   readonly files?: Readonly<Record<string, string>>;
   readonly result?: unknown;
   readonly connections?: number;
+  readonly processes?: readonly NodeProcess[];
   readonly listeners?: readonly OpenPort[];
   readonly links?: readonly LinkTraffic[] | undefined;
   readonly flushed?: { readonly unanswered: readonly Call[]; readonly missedPackets: number };

@@ -14,7 +14,7 @@ const url = `http://${announced.host}:${announced.port}`;
 
 async function startRun(run: string) {
   const ports = createClientPorts(run, true);
-  const { hostPorts, onState } = await ports.add('n1', { image: '', ports: [announced.port] }, announced.host);
+  const { hostPorts, onState } = await ports.add('n1', { image: '', ports: [announced.port] }, [announced.host]);
   const port = hostPorts.get(announced.port) as number;
   const requests: unknown[] = [];
   const server = createServer(({ headers }, response) => {

@@ -12,8 +12,8 @@ export interface ClientPorts {
   /** Whether clients connect through relays, without which no answer can be lost. */
   readonly hasRelays: boolean;
   readonly losses: Set<AnswerLoss>;
-  /** Reserves a loopback port for each port of the container. `address` is its address on the run's network. */
-  add(id: NodeId, setting: SystemContainer, address: string): Promise<ContainerPorts>;
+  /** Reserves a loopback port for each port of the container. `addresses` are those on the run's network. */
+  add(id: NodeId, setting: SystemContainer, addresses: readonly string[]): Promise<ContainerPorts>;
   /** See `RunningStack.addressForProgram`. */
   addressForProgram(address: string): string;
   /** See `RunningStack.asClient`. */
@@ -59,8 +59,8 @@ export function createClientPorts(run: string, hasRelays: boolean): ClientPorts 
   return {
     hasRelays,
     losses,
-    async add(id, { ports, extraPorts = [], aliases = [], hostname = id }, address) {
-      const hosts = [id, hostname, ...aliases, address].map((host) => host.toLowerCase());
+    async add(id, { ports, extraPorts = [], aliases = [], hostname = id }, addresses) {
+      const hosts = [id, hostname, ...aliases, ...addresses].map((host) => host.toLowerCase());
       const intercept: AnswerLoss['intercept'] = (breakConnection) =>
         [...losses].some((loss) => loss.nodes.includes(id) && loss.intercept(breakConnection));
       const own: Route[] = [];

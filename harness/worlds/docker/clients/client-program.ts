@@ -1,4 +1,5 @@
 /** Connects a client program in a container to the run's clients, over the container's standard input and output. */
+
 import type { Duplex } from 'node:stream';
 import { ProgramChannel } from '#harness/core/client-program/channel';
 import { addressesFor, clientProgramId } from '#harness/core/client-program/model';
@@ -7,6 +8,7 @@ import { errorMessage, HarnessError } from '#harness/core/util/errors';
 import type { AgentLink } from '../agent-link.ts';
 import { attachInput } from '../engine/attach.ts';
 import type { Preparation } from '../images/preparation.ts';
+import { containersByAddress } from '../nodes/addresses.ts';
 import type { ContainerNode, NodeListener } from '../nodes/container-node.ts';
 import type { RunClock } from '../run-clock.ts';
 
@@ -58,7 +60,8 @@ export function createContainerProgram(
     }),
     async connect(containers, agent) {
       const { container } = containers.find(({ id }) => id === clientProgramId) as ContainerNode;
-      const addresses = containers.map(({ address }) => address);
+      const firsts = Object.fromEntries(containers.map(({ id, address }) => [id, address]));
+      const addresses = [...containersByAddress(firsts).keys()];
       await agent.ask({ do: 'confine', container: container.id, addresses }).catch((cause: unknown) => {
         const message = `This engine cannot confine the client program to the run (${errorMessage(cause)}).`;
         throw new HarnessError({ code: 'missing', message, hint: 'Use Docker Engine, or add `-w sim`.', cause });

@@ -130,7 +130,7 @@ const isRejected = (error: unknown): boolean => statusOf(error) === 400;
 export const isMemoryTooLowError = (message: string): boolean =>
   /busy|unable to set memory limit|rejecting memory(\+swap)? limit/i.test(message);
 
-/** During a run, only an upgrade removes a container. */
+/** During a run, a container is removed only to be replaced. */
 const isReplaced = (message: string): boolean => /no such container|marked for removal/i.test(message);
 
 const mib = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MiB`;

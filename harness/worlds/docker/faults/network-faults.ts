@@ -6,7 +6,7 @@ import type { Drop, ProbedFault } from '../agent/protocol.ts';
 import type { ClusterParts, Injector } from './injector.ts';
 import { injectAndProbe } from './probed-faults.ts';
 
-type NetworkFault = 'cut' | 'hold' | 'stall' | 'reset' | Disturbance['kind'];
+type NetworkFault = 'cut' | 'hold' | 'stall' | 'dns' | 'reset' | Disturbance['kind'];
 
 /** @param active counts the active cuts, during which nodes must be started one at a time */
 export function networkFaults(
@@ -47,6 +47,7 @@ export function networkFaults(
       };
     },
     stall: ({ nodes }) => leased({ kind: 'stall', nodes: unique(nodes) }),
+    dns: (fault) => leased({ ...fault, nodes: unique(fault.nodes) }),
     async reset({ nodes, peers }) {
       const evidence = await agent.prove({ do: 'reset', nodes: unique(nodes), peers });
       return activeFault(evidence, async () => ({

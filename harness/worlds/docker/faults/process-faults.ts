@@ -1,11 +1,8 @@
 /** Faults that kill, stop, pause or upgrade containers. `nodes/lifecycle.ts` restarts them. */
 
-import type { ActiveFault, Cluster, Inspection, Redeployment } from '#harness/core/faults/cluster';
+import type { ActiveFault, Cluster, Inspection } from '#harness/core/faults/cluster';
 import type { FaultTable } from '#harness/core/faults/faults';
-import { changedContainer } from '#harness/core/model/stack/changed-container';
-import type { ContainerChanges, SystemContainer } from '#harness/core/model/stack/container';
 import type { Evidence, NodeEvent, NodeId } from '#harness/core/model/types';
-import { errorMessage } from '#harness/core/util/errors';
 import { crashWhileStopping, defaultStopTimeout, forcedStop } from '../../common/exit-event.ts';
 import { syncingAfterHeal } from '../../common/start-up/first-start.ts';
 import { reasonOf } from '../engine/engine.ts';
@@ -15,11 +12,15 @@ import { createLifecycle } from '../nodes/lifecycle.ts';
 import { hasData } from './data-faults.ts';
 import { type ClusterParts, type Injector, join } from './injector.ts';
 import type { Limits } from './limit-faults.ts';
+import { createReplacement } from './replacement.ts';
 
 /** That of SIGKILL. */
 const killedCode = 137;
 
-type ProcessFaults = Pick<FaultTable, 'upgrade' | 'kill' | 'stop' | 'wipe' | 'power' | 'disk-rot' | 'pause'>;
+type ProcessFaults = Pick<
+  FaultTable,
+  'upgrade' | 'kill' | 'stop' | 'wipe' | 'power' | 'disk-rot' | 'pause' | 'pause-process' | 'kill-process'
+>;
 
 export async function syncDataFolders(agent: ClusterParts['agent'], nodes: readonly ContainerNode[]): Promise<void> {
   const sync = ({ id, setting: { dataFolder } }: ContainerNode) =>
@@ -33,8 +34,8 @@ export function processFaults(
   inspect: (id: NodeId, timeoutMs: number) => Promise<Inspection | undefined>,
   active: { readonly cuts: number },
   limits: Limits,
-): { readonly faults: ProcessFaults } & Pick<Cluster, 'redeployment'> &
-  Required<Pick<Cluster, 'restart' | 'syncDisks' | 'tearWrite'>> {
+): { readonly faults: ProcessFaults } & Pick<Cluster, 'redeployment' | 'recreation'> &
+  Required<Pick<Cluster, 'restart' | 'processesOf' | 'syncDisks' | 'tearWrite'>> {
   const { agent, folderOf } = parts;
   const { downCounts, pauseCounts, serialized, revive, bringUp, takeDown } = createLifecycle(
     parts,
@@ -69,18 +70,7 @@ export function processFaults(
     });
   };
 
-  /** Replaces the container of a node that is down. It keeps its address and the other active faults. */
-  const recreate = (id: NodeId, setting: SystemContainer): Promise<Evidence> =>
-    parts.malfunctions.verify(
-      serialized(id, async (): Promise<Evidence> => {
-        await nodeOf(id).remake(setting);
-        const places = [...parts.nodes.values()].map(
-          ({ id: other, container, address }) => [other, { container: container.id, address }] as const,
-        );
-        await agent.ask({ do: 'adopt', nodes: Object.fromEntries(places) });
-        return join([{ took: true, how: `${id}: recreated from ${setting.image}` }, ...(await limits.reapply(id))]);
-      }).catch((error: unknown): Evidence => ({ took: false, how: `${id}: ${errorMessage(error)}` })),
-    );
+  const { recreate, ...replacing } = createReplacement(parts, injector, serialized, limits);
 
   /** Stops, recreates and starts the container, as an operator would. */
   const moveTo = async (id: NodeId, image: string): Promise<Evidence> => {
@@ -88,17 +78,6 @@ export function processFaults(
     const stopped = await takeDown(id, 'stopped', stop);
     return join([stopped, await recreate(id, { ...node.setting, image }), await revive(node, async () => [])]);
   };
-
-  const redeploymentOf = (changes: ContainerChanges): Redeployment => ({
-    changes: changes.names,
-    toleratesRollback: changes.toleratesRollback,
-    async apply(id, applied) {
-      const setting = changedContainer(nodeOf(id).setting, changes, applied, [id, Object.keys(parts.roles)]);
-      const { took, how } = await recreate(id, setting);
-      if (!took) throw new Error(`the container could not be replaced (${how})`);
-    },
-  });
-  const changes = parts.target.system?.changes;
 
   /** For the faults that reach the data folder, and no other file. */
   const hitDisks: typeof takeDownEach = async (ids, ...rest) => {
@@ -139,11 +118,17 @@ export function processFaults(
       hitDisks(nodes, 'killed', ({ id }) => agent.prove({ do: 'corrupt', node: id, folder: folderOf(id), corruption })),
     power: ({ nodes }) => cutPower(nodes, 'power-cut'),
     pause: ({ nodes }) => pauseNodes(injector, pauseCounts, nodes),
+    'pause-process': injector.leased,
+    async 'kill-process'({ node, process }) {
+      const evidence = await agent.prove({ do: 'kill-process', node, process });
+      return activeFault(evidence, async () => ({ took: true, how: 'nothing to heal' }));
+    },
   };
 
   return {
     faults,
-    ...(changes !== undefined && { redeployment: redeploymentOf(changes) }),
+    ...replacing,
+    processesOf: async (node) => (await agent.ask({ do: 'processes', node }).finally(parts.acted)).processes ?? [],
     async restart(ids) {
       const dead = [...new Set(ids)]
         .map(nodeOf)

@@ -11,16 +11,19 @@ import type { Secrets } from '#harness/core/secrets/secrets';
 import { createRestartPolicy, policyOf } from '../../common/restart-policy.ts';
 import { type Engine, reasonOf } from '../engine/engine.ts';
 import type { ResourceLimits } from '../engine/resources.ts';
+import { spareAddressOf } from './addresses.ts';
 import { type Attachment, createOutput, type Output } from './output.ts';
 import { publishedPorts } from './ports.ts';
 
 export interface ContainerNode {
   readonly id: NodeId;
+  /** That of its first container. */
   readonly setting: SystemContainer;
+  currentSetting(): SystemContainer;
   /** Changes with `remake`. */
   readonly container: Docker.Container;
   readonly limits: ResourceLimits;
-  /** The address on the run's network. */
+  /** The address on the run's network. It may change with `remake`. */
   readonly address: string;
   /** The loopback port for each of its ports. It is the same after each start. */
   readonly hostPorts: ReadonlyMap<number, number>;
@@ -34,8 +37,8 @@ export interface ContainerNode {
   start(): Promise<void>;
   /** Sets the function that the restart policy calls. Default: `start`. */
   restartWith(restart: () => Promise<unknown>): void;
-  /** Replaces the stopped container with one that has these settings. It keeps its volumes and its address. */
-  remake(setting: SystemContainer): Promise<void>;
+  /** Replaces the stopped container with one that has these settings. It keeps its volumes. */
+  remake(setting: SystemContainer, getsNewAddress: boolean): Promise<void>;
   /** The status of the health check, or undefined if there is none. */
   health(): Promise<string | undefined>;
   /** Marks the next exit as caused by a fault: it is not a crash, and the restart policy does not apply. */
@@ -95,7 +98,7 @@ export interface ContainerNodeParts
   readonly listener: NodeListener;
   /** Builds or pulls the image if necessary, and returns its reference. */
   requireImage(image: string): Promise<string>;
-  create(image: string, setting: SystemContainer): Promise<Docker.Container>;
+  create(image: string, setting: SystemContainer, address: string): Promise<Docker.Container>;
   /** Is told before each start and after each exit. */
   onState?(isUp: boolean): void;
   /** Whether the run is being torn down. */
@@ -103,7 +106,7 @@ export interface ContainerNodeParts
 }
 
 export function createContainerNode(parts: ContainerNodeParts, first: Docker.Container): ContainerNode {
-  const { id, setting, address, limits, listener } = parts;
+  const { id, setting, limits, listener } = parts;
   const output = createOutput(
     parts.engine,
     { isTty: setting.tty === true, logsStdout: id !== clientProgramId },
@@ -115,6 +118,8 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
   );
   const restartDelay = createRestartPolicy(policyOf(setting));
   let container = first;
+  let currentSetting = setting;
+  let { address } = parts;
   let incarnation = 0;
   /** `starting` lasts until the engine confirms the start; the process may exit before that. */
   let state: 'starting' | 'running' | 'restarting' | 'down' = 'down';
@@ -192,7 +197,10 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
     get container() {
       return container;
     },
-    address,
+    currentSetting: () => currentSetting,
+    get address() {
+      return address;
+    },
     hostPorts: parts.hostPorts,
     limits,
     incarnation: () => incarnation,
@@ -203,12 +211,14 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
     restartWith(action) {
       restart = action;
     },
-    async remake(next) {
+    async remake(next, getsNewAddress) {
       await exitCode;
       // First, because removing the container cannot be undone.
       const reference = await parts.requireImage(next.image);
       await container.remove({ force: true, v: true });
-      container = await parts.create(reference, next);
+      if (getsNewAddress) address = address === parts.address ? spareAddressOf(address) : parts.address;
+      container = await parts.create(reference, next, address);
+      currentSetting = next;
     },
     health: async () => (await container.inspect()).State.Health?.Status,
     expectEnd,

@@ -14,6 +14,7 @@ import type { Bind } from '../storage/volumes.ts';
 import { withLauncher } from '../store/launched.ts';
 import type { OutsideAccess } from '../stubs/outside.ts';
 import { createTrusting } from '../stubs/trust.ts';
+import { containersByAddress } from './addresses.ts';
 import { type ContainerNodeParts, createContainerNode } from './container-node.ts';
 import { containerOptions } from './container-options.ts';
 
@@ -53,8 +54,9 @@ export interface FleetOptions extends Pick<ContainerNodeParts, 'engine' | 'liste
 export async function createNode(id: NodeId, setting: SystemContainer, options: FleetOptions) {
   const { engine, program, progress } = options;
   const address = options.addresses[id] as string;
+  const ownAddresses = [...containersByAddress(options.addresses)].flatMap(([one, owner]) => (owner === id ? one : []));
   const limits = limitsOf(setting, options.resources);
-  const { hostPorts, onState } = await options.clientPorts.add(id, setting, address);
+  const { hostPorts, onState } = await options.clientPorts.add(id, setting, ownAddresses);
   const placement = { ...options, id, address, hostPorts, limits, binds: options.binds.get(id) ?? [] };
   const filesOf = ({ mounts = [] }: SystemContainer): PackedFile[] => [
     ...(program === undefined ? [] : [{ name: 'node.mjs', bytes: program }]),
@@ -62,13 +64,14 @@ export async function createNode(id: NodeId, setting: SystemContainer, options: 
       'content' in mount ? [{ mode: 0o444, ...mount, name: mount.to.slice(1), bytes: mount.content }] : [],
     ),
   ];
-  const createFrom = async (image: string, current: SystemContainer) => {
+  const createFrom = async (image: string, current: SystemContainer, at = address) => {
     const files = filesOf(current);
     const warn = (text: string) => progress?.(`${id}: ${text}`);
     const { environment } = current;
     const added = options.listener.assertions && assertionVariables(environment, assertionVolume);
     const usual = containerOptions({ ...current, environment: { ...added, ...environment } }, image, {
       ...placement,
+      address: at,
       binds: bindsAfter(placement.binds, setting, current),
     });
     if (added !== undefined) usual.Volumes = { [assertionVolume]: {} };
@@ -81,8 +84,8 @@ export async function createNode(id: NodeId, setting: SystemContainer, options: 
     if (files.length > 0) await made.container.putArchive(await tarball(files), { path: '/' });
     return made;
   };
-  const create = async (image: string, next: SystemContainer): Promise<Docker.Container> => {
-    const made = await createFrom(image, next);
+  const create = async (image: string, next: SystemContainer, at: string): Promise<Docker.Container> => {
+    const made = await createFrom(image, next, at);
     learnContainer(options.listener.secrets, { ...next, environment: await environmentOf(made.container) });
     await made.installTrust();
     return made.container;

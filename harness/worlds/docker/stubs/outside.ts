@@ -1,4 +1,5 @@
 /** Connects a service's containers to its stubs. The fault agent relays the bytes. */
+
 import { connect } from 'node:net';
 import { Duplex, pipeline } from 'node:stream';
 import type { SystemContainer } from '#harness/core/model/stack/container';
@@ -7,6 +8,7 @@ import { assert, errorMessage, HarnessError } from '#harness/core/util/errors';
 import { createStubServer, type StubServer, type StubServerOptions } from '../../common/stubs/server.ts';
 import type { Relayed } from '../agent/protocol.ts';
 import type { AgentLink } from '../agent-link.ts';
+import { containersByAddress } from '../nodes/addresses.ts';
 import { createTls, type Tls } from './tls.ts';
 
 /** What the containers need in order to reach the stubs. */
@@ -49,7 +51,7 @@ export function createOutside(options: OutsideOptions): Outside {
 
   const start: Outside['start'] = async (agent, addresses) => {
     link = agent;
-    const names = new Map(Object.entries(addresses).map(([id, address]) => [address, id]));
+    const names = containersByAddress(addresses);
     const address = (Object.values(addresses)[0] ?? '').replace(/\d+$/, '3');
     const certificates =
       hosts.length === 0 ? undefined : await (await import('./certificates.ts')).createCertificates(run, hosts);

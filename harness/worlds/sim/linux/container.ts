@@ -30,6 +30,7 @@ import type { Notice } from './link/protocol.ts';
 import { CallLog } from './log/call-log.ts';
 import { ipNumber } from './network/addresses.ts';
 import { Sockets } from './network/sockets.ts';
+import { listProcesses } from './proc/listing.ts';
 import { residentMemory } from './resident-memory.ts';
 import type { Process, System } from './system.ts';
 import { callNames } from './x86-64.ts';
@@ -57,10 +58,17 @@ export class Container implements RunningProgram {
   /** Is called at intervals of real time while the kernel has the turn, even if a debugger has stopped it. */
   poll: (() => void) | undefined;
   readonly system: System;
+  readonly processes: NonNullable<RunningProgram['processes']> = {
+    list: () => listProcesses(this.system),
+    signal: (id, name) => {
+      if (this.byId.has(id)) this.system.post('signal', [id, signalNumber(name) ?? 0]);
+      return this.byId.has(id);
+    },
+  };
   private readonly machine: Machine;
   private readonly sockets: Sockets;
   private readonly log: CallLog | undefined;
-  private readonly processes = new Map<number, Process>();
+  private readonly byId = new Map<number, Process>();
   private readonly decoders = { stdout: new StringDecoder(), stderr: new StringDecoder() };
   private readonly postRun: (value: undefined) => void;
   private readonly receive: ((text: string) => void) | undefined;
@@ -103,7 +111,7 @@ export class Container implements RunningProgram {
       locks,
       files,
       mappings: new Mappings(files),
-      processes: this.processes,
+      processes: this.byId,
       gaps,
       masksCpu: host.masksCpu,
       breakpoints: options.codeWatch && new Breakpoints(link, options.codeWatch),
@@ -151,7 +159,7 @@ export class Container implements RunningProgram {
     let time: number | undefined = start;
     while (time !== undefined && time !== noDeadline && time < start + dumpTimeout) {
       time = this.runAt(time, wall + time - start);
-      if (!this.processes.has(id) || end?.test(this.captured)) break;
+      if (!this.byId.has(id) || end?.test(this.captured)) break;
     }
     return this.captured;
   }
@@ -172,7 +180,7 @@ export class Container implements RunningProgram {
     const { tree, options, post } = this.system;
     const { uid, gid } = options;
     const workingFolder = tree.workingFolder();
-    this.processes.set(id, {
+    this.byId.set(id, {
       id,
       isOfHealthCheck: id === checkProcess,
       args,
@@ -320,7 +328,7 @@ export class Container implements RunningProgram {
         for (const { file } of mappings.within(values[0], values[1], values[2])) file.inode.memory?.allowWrites();
         break;
       case 'forked':
-        this.processes.set(values[1], {
+        this.byId.set(values[1], {
           ...this.processOf(values[0]),
           id: values[1],
           startedAt: machine.clock.monotonic(),
@@ -358,7 +366,7 @@ export class Container implements RunningProgram {
     const { machine, mappings, link, gaps, breakpoints } = this.system;
     const { name, isOfHealthCheck } = this.processOf(id);
     const signal = status & 0x7f;
-    this.processes.delete(id);
+    this.byId.delete(id);
     breakpoints?.exited(id);
     mappings.removeAll(id);
     link.reap();
@@ -375,7 +383,7 @@ export class Container implements RunningProgram {
   }
 
   private processOf(id: number): Process {
-    const process = this.processes.get(id);
+    const process = this.byId.get(id);
     assert(process !== undefined, `there is no process ${id}`);
     return process;
   }

@@ -26,6 +26,7 @@ export async function linuxProgram(first: LinuxOptions): Promise<LinuxProgram> {
   const host = await openHost();
   let options = first;
   let tree: Tree | undefined;
+  let isRecreated = false;
   let cpus: number | undefined;
   let container: Container | undefined;
   let receive: ((text: string) => void) | undefined;
@@ -46,13 +47,17 @@ export async function linuxProgram(first: LinuxOptions): Promise<LinuxProgram> {
     start(machine) {
       cpus ??= machine.random.pick(cpuCounts);
       tree ??= new Tree(machine, options, cpus);
-      tree.attach(machine);
+      tree.attach(machine, options, cpus, isRecreated);
+      isRecreated = false;
       container = new Container({ machine, options, tree, cpus }, host, receive);
       return container;
     },
     redeploy(next) {
       options = next;
-      if (cpus !== undefined) tree?.remount(next, cpus);
+      isRecreated = true;
+    },
+    recreate() {
+      isRecreated = true;
     },
     ignoresChanges: () =>
       startsAlike(first, options) && !newMounts(first, options).some(({ at }) => tree?.hasFoundFileIn(at)),

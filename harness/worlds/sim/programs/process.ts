@@ -114,7 +114,7 @@ export class ProgramProcess implements Runnable {
   delay(event: ProcessEvent): boolean {
     const { scheduler } = this.host.kernel;
     if (this.delayed === undefined) {
-      const length = this.host.stalls?.(scheduler.now) ?? 0;
+      const length = this.host.stalls?.(scheduler.now) || this.host.throttle.waitAt(scheduler.now);
       if (length === 0) return false;
       const endStall = (events: readonly ProcessEvent[]): void => {
         this.delayed = undefined;

@@ -5,6 +5,7 @@ import type { Interval } from '#harness/core/measure/phases';
 import { milliseconds } from '#harness/core/model/define';
 import type { Fault, History, Nanos, NodeId, Operation } from '#harness/core/model/types';
 import { calledIn, leaderAt } from '#workloads/lib/timeline';
+import { isImpairment } from '#workloads/search/play/disruptions';
 import type { Injected } from '../../parts/history.ts';
 import { endOf, injected } from '../../parts/history.ts';
 import { callsOf, hasSucceeded } from '../../parts/hooks.ts';
@@ -48,9 +49,11 @@ export function periodsOf(history: History, members: readonly NodeId[], delays: 
     const absent = absences.filter((one) => one.from < to && from < one.to).map(({ node }) => node);
     const lost = [...absent, ...faults.flatMap((fault) => nodesLostTo(fault, members))];
     const left = members.filter((node) => !lost.includes(node));
-    // A leader whose disk hangs keeps the others from electing a new one, and may not say that it leads.
+    // A leader on a failing machine keeps the others from electing a new one, and may not say that it leads.
     const mayBeBlocked =
-      faults.some(({ options }) => options.hangs === 'yes') && !keepsLead(history, left, { from, to });
+      faults.some(({ nemesis, options }) =>
+        nemesis === 'disk-slow' ? options.hangs === 'yes' : isImpairment(nemesis),
+      ) && !keepsLead(history, left, { from, to });
     return { from, to, faults, majority: left.length > members.length / 2 && !mayBeBlocked ? left : [] };
   });
 }
@@ -70,7 +73,8 @@ export function nodesLostTo({ nemesis, nodes, options }: Fault, members: readonl
   if (nodes.some((node) => !members.includes(node))) return members;
   // A leader that can still send keeps the others from electing a new one, until it is paused.
   if (nemesis === 'drip' || nemesis === 'stall') return members;
-  if (nemesis === 'slow') return members;
+  // A leader that looks up a name may block meanwhile.
+  if (nemesis === 'slow' || nemesis === 'dns') return members;
   if (nemesis !== 'partition') return nodes;
   // Raft need not make progress while links are cut only in one direction, or only between some nodes.
   if (options.side === undefined) return members;

@@ -81,7 +81,19 @@ export function allReadsOf(history: History): Read[] {
 }
 
 /** The faults that leave the memory and the disk of a node as they are. */
-const delayingFaults = ['partition', 'pause', 'slow', 'drip', 'stall', 'reset', 'clock', 'disk-slow'];
+const delayingFaults = [
+  'partition',
+  'pause',
+  'slow',
+  'drip',
+  'stall',
+  'reset',
+  'clock',
+  'disk-slow',
+  'dns',
+  'cpu',
+  'pause-process',
+];
 
 function mayHaveTaken(fault: Injected, { write, read }: Loss): boolean {
   if (delayingFaults.includes(fault.nemesis)) return false;

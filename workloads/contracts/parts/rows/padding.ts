@@ -23,11 +23,20 @@ export function unpadded(text: string): string {
   return `a damaged text of ${counted(text.length, 'character')} (${text.slice(0, 12)}…)`;
 }
 
+/** Its records do not fit into the buffers of a log. Common limits of a request begin at 1 MiB. */
+export const largeKey = 'large';
+const largePadding = 1_000_000;
+
+/** Its records get no filler, because a flood is about their number. */
+export const floodKey = (writer: number): string => `${floodPrefix}${writer}`;
+const floodPrefix = 'flood';
+
 /** Filler for a value. Each order of magnitude up to 100 KB is rarer than the one before, so most records stay small. */
-export function paddingFor(value: number): string {
+export function paddingFor(value: number, key: string): string {
   noise ??= drawNoise();
-  const length = Math.floor((2 * maxPadding) ** (createRandom(value).unit() ** 2));
-  return noise.slice(-length);
+  if (key === largeKey) return noise.repeat(largePadding / noise.length);
+  if (key.startsWith(floodPrefix)) return '';
+  return noise.slice(-Math.floor((2 * maxPadding) ** (createRandom(value).unit() ** 2)));
 }
 
 function drawNoise(): string {

@@ -57,7 +57,7 @@ export async function askProgram(
 ): Promise<Completion> {
   const program = runningProgram(connection);
   const { action, key = '', input, node = connection.node } = invocation;
-  const request = { action, key, input, extras: rule.extras?.(input) as JsonObject | undefined };
+  const request = { action, key, input, extras: rule.extras?.(input, key) as JsonObject | undefined };
   if (rule.isStream) {
     const client = program.open(node);
     return performStream(invocation, ({ emit }) => client.stream(request, emit), shaped).finally(client.close);

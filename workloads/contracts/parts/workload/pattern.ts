@@ -51,7 +51,7 @@ export function workloadPattern(service: SearchedService, load: Scenario): Omit<
     steps: {
       nemeses: [
         ...nemesesOfReplicas,
-        ...nemesesOfSearch(service.changes),
+        ...nemesesOfSearch(service),
         'crash-point',
         ...nemesesOfDamage(promises),
         ...survivedCrashes(promises),
@@ -62,6 +62,7 @@ export function workloadPattern(service: SearchedService, load: Scenario): Omit<
           promises,
           hooks: service.hooks,
           groups: service.groups ?? [],
+          tolerates: service.tolerates ?? [],
           scenario,
           recoverWithin,
         }),

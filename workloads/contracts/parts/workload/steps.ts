@@ -1,5 +1,6 @@
 /** Describes a workload and its service to the search. */
 
+import { hasFailedOver } from '#harness/core/measure/failovers';
 import { formatDuration } from '#harness/core/measure/format';
 import { milliseconds } from '#harness/core/model/define';
 import type { StepControls } from '#harness/core/model/steps';
@@ -7,12 +8,16 @@ import type { Scenario } from '#harness/core/model/target';
 import type { History, Nanos, NodeId } from '#harness/core/model/types';
 import { abstained, type Checker } from '#harness/core/model/verdict';
 import type { NodeGroup } from '#harness/core/search/groups';
+import type { Tolerance } from '#harness/core/search/tolerances';
 import { assert } from '#harness/core/util/errors';
 import { hookAction, memberHooks } from '#harness/service/hooks';
 import { type FaultChoice, isolating, onEach, survivedCrashes, unpromisedCrashes } from '#workloads/search/faults';
 import type { Replicas } from '#workloads/search/generation';
 import { nodeOfClient } from '#workloads/search/load';
+import type { SearchControls } from '#workloads/search/maintenance';
+import { reportsLeaders } from '#workloads/search/play/leaders';
 import { runSearch } from '#workloads/search/search';
+import { type Aim, untested } from '#workloads/search/witnesses/aims';
 import { hooksByName } from '../hooks.ts';
 import { promisedDamages, unpromisedDamages } from '../minority.ts';
 import { addsValues } from './accesses.ts';
@@ -25,6 +30,7 @@ interface Given {
   readonly promises: Promises;
   readonly hooks: readonly string[];
   readonly groups: readonly NodeGroup[];
+  readonly tolerates: readonly Tolerance[];
   readonly scenario: Scenario;
   readonly recoverWithin: Nanos;
 }
@@ -44,8 +50,9 @@ export async function searchWorkload(plain: StepControls, given: Given): Promise
   await requests.awaitSuccess((invocation) => isPlainRead(workload.definition, invocation));
   await requests.awaitSuccess();
 
-  const controls: StepControls = {
+  const controls: SearchControls = {
     ...plain,
+    tolerates: given.tolerates,
     rules: earlyCheckersAmong(workload.checkers, plain.soFar()),
     hook: (call) => plain.hook({ ...call, action: hookAction(call.action) }),
   };
@@ -64,6 +71,7 @@ export async function searchWorkload(plain: StepControls, given: Given): Promise
     needsSingleFaults: true,
     hooks: chores.map((action) => () => controls.hook({ action, input: null, node: random.pick(clientNodes) })),
     actionOfHook: hookAction,
+    aims: isReplicated && failsOver(controls, given) ? [failover] : [],
     verify: verifying(controls, given, access),
     isExhausted: workload.isExhausted,
     crashes: {
@@ -95,6 +103,17 @@ function verifying(
     roundEnds.push(now());
   };
 }
+
+/** A group of two has no majority without its leader. */
+const failsOver = ({ cluster, soFar }: StepControls, { groups }: Given): boolean =>
+  reportsLeaders(soFar()) && (groups[0]?.nodes ?? cluster.nodes).length >= 3;
+
+const failover: Aim = {
+  name: 'electionTimeout',
+  means: { do: 'lose-leader' },
+  isSeenIn: hasFailedOver,
+  lackIn: () => untested('electionTimeout', 'no other node took over from a leader that was away'),
+};
 
 function singleFaults(controls: StepControls, promises: Promises): FaultChoice[] {
   const { nodes } = controls.cluster;

@@ -25,7 +25,7 @@ export interface Overlaps {
   reset(): void;
 }
 
-const crashes = ['kill', 'stop', 'power', 'crash-point'];
+const crashes = ['kill', 'stop', 'power', 'crash-point', 'kill-process', 'disk-full'];
 /** They hit all nodes, but cause no failover. */
 const mildFaults = ['slow', 'reset'];
 

@@ -2,7 +2,7 @@
 
 import type { JsonObject, NodeId } from '#harness/core/model/types';
 import { aimedAt, canInject } from '../../faults.ts';
-import type { Disruption } from '../../play/disruptions.ts';
+import { type Disruption, isImpairment } from '../../play/disruptions.ts';
 import type { MoveContext, PlayState, RoundState } from '../../play/state.ts';
 
 /** Cuts the nodes off from the others, but not from each other. */
@@ -25,8 +25,8 @@ async function beginOutage(
   if (fault === undefined) return [];
   if (nemesis !== 'partition') nodes.forEach(search.leaders.forget);
   const heal = async (): Promise<void> => {
-    // A node could not start on a disk that hangs.
-    const hangs = nodes.flatMap((node) => disruptions.at(node)).filter((one) => one.nemesis === 'disk-slow');
+    // A node could not start on a disk that hangs, or without CPU time.
+    const hangs = nodes.flatMap((node) => disruptions.at(node)).filter((one) => isImpairment(one.nemesis));
     if (isCrash(nemesis) && hangs.length > 0) await disruptions.end(hangs);
     await fault.heal();
     readBeforeCatchUp(round, nodes);

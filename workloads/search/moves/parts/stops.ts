@@ -5,6 +5,9 @@ import { type Generation, type Replicas, searchedNodes } from '../../generation.
 import type { MoveContext, PlayState } from '../../play/state.ts';
 import { canLeave } from './outages.ts';
 
+/** The note that a node has got a new container. Data: `node` and `getsNewAddress`. */
+export const recreationNote = 'recreated';
+
 export const rolledNodes = (replicas: Replicas): readonly NodeId[] => replicas.rolled?.() ?? searchedNodes(replicas);
 
 /** A node that does not stop in time is killed, so these are the nodes that may be killed alone. */
@@ -19,6 +22,10 @@ export function nodesToStop(
     (node) => targets.includes(node) || (targets.includes('all') && cluster.nodes.length === 1),
   );
 }
+
+/** Those of `nodesToStop` that have a volume. Any other would lose all its files, which no promise covers. */
+export const nodesToRecreate = (controls: Pick<PlayState, 'cluster'>, generation: Generation): NodeId[] =>
+  nodesToStop(controls, generation).filter((node) => controls.cluster.recreation?.withVolumes.includes(node));
 
 /** The step's node, or another of those that wait for their turn, unless the step names a node or a group. */
 export function nextToStop(context: MoveContext, waiting: readonly NodeId[]): NodeId | undefined {

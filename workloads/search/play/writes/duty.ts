@@ -2,6 +2,7 @@
 
 import { lastChangeOf } from '#harness/core/measure/deaths';
 import type { Nanos, NodeId } from '#harness/core/model/types';
+import { isImpairment } from '../disruptions.ts';
 import {
   type PlayState,
   presentNodes,
@@ -17,7 +18,7 @@ export type Duty =
   | { readonly kind: 'minority' }
   /** No promise limits outages, or too few of them are sure to be whole, running members. */
   | { readonly kind: 'unpromised' }
-  /** They are a majority, but some messages between them are lost or held, or a node whose disk hangs may still lead. */
+  /** They are a majority, but some messages between them are lost or held, or a node on a failing machine may still lead. */
   | { readonly kind: 'broken-links' }
   | { readonly kind: 'must-serve'; readonly members: readonly NodeId[]; readonly within: Nanos };
 
@@ -35,9 +36,9 @@ export function dutyOf(round: RoundState): Duty {
   return areConnected && !mayHungNodeLead(round) ? { kind: 'must-serve', members, within } : { kind: 'broken-links' };
 }
 
-/** A leader whose disk hangs still sends heartbeats, and may not say that it leads. Only another leader rules that out. */
+/** A leader on a failing machine still sends heartbeats, and may not say that it leads. Only another leader rules that out. */
 export const mayHungNodeLead = (round: RoundState): boolean =>
-  round.disruptions.active.some(({ nemesis }) => nemesis === 'disk-slow') &&
+  round.disruptions.active.some(({ nemesis }) => isImpairment(nemesis)) &&
   round.search.leaders.among(presentNodes(round)) === undefined;
 
 export const hasExited = ({ soFar }: PlayState, node: NodeId): boolean =>

@@ -4,10 +4,12 @@
  * A trap's queue is in the callee's network namespace, so it covers every replica of the caller and outlives the kill
  * of one. The rules disappear with that namespace, and do nothing without the daemon, so they need no lease.
  */
+
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import type { Call, Evidence, NodeId } from '#harness/core/model/types';
+import { containersByAddress } from '../../nodes/addresses.ts';
 import type { AgentContext } from '../context.ts';
 import { createLane } from '../lane.ts';
 import { probePort } from '../network/probe.ts';
@@ -44,10 +46,13 @@ export async function startCapture(
     { accept: (packet) => tap.accept(packet), drop: (packet) => tap.drop(packet) },
     (trap, { flow, exchange }) => emit({ sprung: { trap, call: flows.callOf(flow, exchange) } }),
   );
-  const flows = createFlows(new Map(Object.entries(addresses).map(([node, address]) => [addressOf(address), node])), {
-    onMessage: traps.onMessage,
-    onCall: (call) => void (isReporting && ended.push(call)),
-  });
+  const flows = createFlows(
+    new Map([...containersByAddress(addresses)].map(([address, node]) => [addressOf(address), node])),
+    {
+      onMessage: traps.onMessage,
+      onCall: (call) => void (isReporting && ended.push(call)),
+    },
+  );
   const report = (): void => {
     if (ended.length > 0) emit({ calls: ended });
     ended = [];

@@ -11,8 +11,10 @@
  * Loss is applied only at the receiver too. TCP treats a segment that its own firewall drops as not yet sent, and sends it
  * again without a timeout or backoff.
  */
+
 import type { NodeId } from '#harness/core/model/types';
 import type { Drop, NodeLocation } from '../protocol.ts';
+import type { LookupRule } from './lookups.ts';
 import { queueNumber } from './queue.ts';
 import type { StalledConnection } from './stalls.ts';
 
@@ -58,6 +60,7 @@ export function rulesFor(
   run: string,
   rulesOf: (peer: NodeId) => PeerRules = () => untouched,
   stalled: readonly StalledConnection[] = [],
+  lookups?: LookupRule,
 ): string {
   const { into, out, twice: doubled } = chains(run);
   const address = (id: NodeId): string => {
@@ -71,6 +74,11 @@ export function rulesFor(
     if (to === node) lines.push(`-A ${into} -s ${address(from)} -j DROP`);
     if (from === node) lines.push(`-A ${out} -d ${address(to)} ! -p udp -j DROP`);
   }
+  // Docker has changed the port by now. The sender of a dropped datagram gets an error at once.
+  if (lookups !== undefined)
+    lines.push(
+      `-A ${out} -d ${lookups.server} -p udp ${lookups.delay === undefined ? '-j DROP' : toQueue(queueNumber)}`,
+    );
   for (const { peerAddress, peerPort, port, queue } of stalled) {
     lines.push(`-A ${into} -s ${peerAddress} -p tcp --sport ${peerPort} --dport ${port} ${toQueue(queue)}`);
   }

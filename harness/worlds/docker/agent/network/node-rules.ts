@@ -5,10 +5,11 @@ import type { AgentContext, RunningNode } from '../context.ts';
 import { isGone, stateOf, unlessGone } from '../processes.ts';
 import { type Counters, createCounters } from './counters.ts';
 import { hookChains, hookDuplication, type PeerRules, rulesFor } from './firewall.ts';
-import { type QueueDaemon, startQueue } from './queue.ts';
+import { hideOwnName, lookupRuleOf } from './lookups.ts';
+import { type QueueDaemon, type QueuePolicy, startQueue } from './queue.ts';
 import { inNamespace } from './shells.ts';
 import type { Stalls } from './stalls.ts';
-import type { TrafficTotals } from './traffic-totals.ts';
+import { type TrafficTotals, undelayed } from './traffic-totals.ts';
 
 export interface NodeRules {
   adopt(): Promise<void>;
@@ -35,9 +36,19 @@ export function createNodeRules(context: AgentContext, totals: TrafficTotals, st
   const counters = createCounters(context);
   let isWatching = false;
 
+  const policyOf = (id: NodeId, node: RunningNode | undefined): QueuePolicy | undefined => {
+    const ofLinks = totals.queueOf(id);
+    const lookups = node && lookupRuleOf(context, node);
+    if (lookups?.delay === undefined) return ofLinks;
+    return [
+      ...(ofLinks ?? []),
+      { ...undelayed, direction: 'to', address: lookups.server, mean: lookups.delay, isHeld: false },
+    ];
+  };
+
   /** Starts, updates or stops the node's daemon. Returns the number of held packets that this released. */
   const applyQueue = async (id: NodeId, node: RunningNode | undefined): Promise<number> => {
-    const policy = totals.queueOf(id);
+    const policy = policyOf(id, node);
     const known = daemons.get(id);
     if (known !== undefined && policy !== undefined && node?.pid === known.pid) {
       try {
@@ -73,7 +84,15 @@ export function createNodeRules(context: AgentContext, totals: TrafficTotals, st
       queuedIncoming: isQueued('from', peer),
       twice: doubled.has(id) ? totals.of(id, peer).twice : undefined,
     });
-    const input = rulesFor(id, totals.drops(), containers, run, rulesOf, stalls.connectionsOf(node));
+    const input = rulesFor(
+      id,
+      totals.drops(),
+      containers,
+      run,
+      rulesOf,
+      stalls.connectionsOf(node),
+      lookupRuleOf(context, node),
+    );
     if (installedFor.get(id) === pid && lastInput.get(id) === input) return;
     const { failed, output } = await inNamespace(pid, ['iptables-restore', '-w', '--noflush'], input);
     // A node that has just exited needs no rules.
@@ -117,6 +136,7 @@ export function createNodeRules(context: AgentContext, totals: TrafficTotals, st
     apply,
     hasRules: (node, pid) => installedFor.get(node) === pid,
     async restarted(node) {
+      hideOwnName(context, node);
       await unlessGone(node.pid, () => applyQueue(node.id, node));
       await unlessGone(node.pid, () => installRules(node));
     },

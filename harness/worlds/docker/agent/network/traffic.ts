@@ -2,10 +2,12 @@
  * Injects and heals network faults between nodes, one change at a time. A change never waits for a running probe: the
  * probe is cancelled, and starts again afterwards.
  */
+
 import type { Evidence, NodeId } from '#harness/core/model/types';
 import type { AgentContext } from '../context.ts';
 import { createLane } from '../lane.ts';
 import type { ProbedFault } from '../protocol.ts';
+import { type LookupFault, probeLookups } from './lookups.ts';
 import { createNodeRules, type NodeRules } from './node-rules.ts';
 import { createStalls, type StallFault } from './stalls.ts';
 import { createTrafficChecks, type TrafficChecks } from './traffic-checks.ts';
@@ -19,7 +21,7 @@ export interface Traffic extends Omit<NodeRules, 'apply' | 'hasRules'> {
   probe(fault: ProbedFault, isHealed: boolean): Promise<Evidence>;
 }
 
-type NetworkFault = ProbedFault | StallFault;
+type NetworkFault = ProbedFault | StallFault | LookupFault;
 type ProbeOutcome = { readonly kind: 'done'; readonly evidence: Evidence } | { readonly kind: 'cancelled' };
 
 export function createTraffic(context: AgentContext): Traffic {
@@ -34,8 +36,8 @@ export function createTraffic(context: AgentContext): Traffic {
   const proofs = new Map<string, Evidence>();
 
   function change({ kind }: NetworkFault, work: () => Promise<Evidence>): Promise<Evidence> {
-    // A stall holds only connections that are already open. A probe opens new ones, so its result stays valid.
-    if (kind !== 'stall') {
+    // A probe opens new connections, by their addresses. Neither of these faults changes its result.
+    if (kind !== 'stall' && kind !== 'dns') {
       nextChange.abort();
       nextChange = new AbortController();
       proofs.clear();
@@ -65,12 +67,13 @@ export function createTraffic(context: AgentContext): Traffic {
       change(fault, async () => {
         const evidence = fault.kind === 'stall' ? await stalls.begin(fault) : { took: true, how: 'rules installed' };
         await apply(touchedBy(fault));
-        return evidence;
+        return fault.kind === 'dns' ? probeLookups(context, fault.nodes) : evidence;
       }),
     heal: (fault) =>
       change(fault, async () => {
         if (fault.kind === 'stall') return stalls.end(fault).finally(() => apply(fault.nodes));
         const released = await apply(touchedBy(fault));
+        if (fault.kind === 'dns') return probeLookups(context, fault.nodes);
         return { took: true, how: fault.kind === 'hold' ? `${released} held packets were released` : 'rules removed' };
       }),
     async probe(fault, isHealed) {
@@ -89,7 +92,7 @@ export function createTraffic(context: AgentContext): Traffic {
 }
 
 function touchedBy(fault: NetworkFault): readonly NodeId[] {
-  if (fault.kind === 'stall') return fault.nodes;
+  if (fault.kind === 'stall' || fault.kind === 'dns') return fault.nodes;
   if (fault.kind !== 'disturb') return [...new Set(fault.drops.flat())];
   return fault.disturbance.kind === 'loss' ? fault.peers : fault.nodes;
 }

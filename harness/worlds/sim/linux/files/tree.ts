@@ -34,7 +34,7 @@ const layersOf = (
   cpus: number,
 ): Mounted =>
   new Mounted(
-    [...systemMounts(hostname ?? machine.id, machine.address, cpus), ...mounts],
+    [...systemMounts(hostname ?? machine.id, machine.address, cpus, !machine.lookups.hidesOwnName()), ...mounts],
     [workingFolder, dataFolder ?? '/'],
   );
 
@@ -44,6 +44,7 @@ export class Tree {
   private layers: Mounted;
   private readonly otherDisk: SimDisk;
   private startFolder: string;
+  private hidesOwnName: boolean;
   private readonly stored = new WeakMap<FileContent, Inode>();
   /** The inodes of the layers. Undefined hides an entry that has been removed, or moved to a disk. */
   private readonly originals = new Map<string, Inode | undefined>();
@@ -54,6 +55,7 @@ export class Tree {
     const { dataFolder, workingFolder } = options;
     this.machine = machine;
     this.layers = layersOf(machine, options, cpus);
+    this.hidesOwnName = machine.lookups.hidesOwnName();
     this.otherDisk = createDisk(createScheduler(), machine.random.split('other files'), diskDefaults);
     this.startFolder = this.layers.realPath(workingFolder);
     this.dataFolder = dataFolder && this.layers.realPath(dataFolder);
@@ -61,18 +63,26 @@ export class Tree {
     machine.disk.settleDirectory();
   }
 
-  /** Begins a start of the program. As in a restarted container, the files that were only in memory are gone. */
-  attach(machine: Machine): void {
+  /**
+   * Begins a start of the program. As in a restarted container, the files that were only in memory are gone.
+   *
+   * @param isRecreated then only the data folder and the writable mounts keep their files
+   */
+  attach(machine: Machine, options: LinuxOptions, cpus: number, isRecreated: boolean): void {
     this.machine = machine;
+    if (isRecreated || this.hidesOwnName !== machine.lookups.hidesOwnName()) {
+      this.layers = layersOf(machine, options, cpus);
+      this.hidesOwnName = machine.lookups.hidesOwnName();
+      this.originals.delete('/etc/hosts');
+    }
+    if (isRecreated) this.keepOnlyVolumes(options);
     for (const path of this.otherDisk.list()) if (isWithin(path, '/dev')) this.otherDisk.remove(path);
     for (const path of machine.disk.list()) if (isHidden(path)) machine.disk.discard(path);
     if (machine.disk.losses() > this.lossesAtStart && this.dataFolder !== undefined) this.spareOtherFiles();
     this.lossesAtStart = machine.disk.losses();
   }
 
-  /** As in a container that is made again, only the data folder and the writable mounts keep their files. */
-  remount(options: LinuxOptions, cpus: number): void {
-    this.layers = layersOf(this.machine, options, cpus);
+  private keepOnlyVolumes(options: LinuxOptions): void {
     this.startFolder = this.layers.realPath(options.workingFolder);
     const volumes = options.mounts.filter(({ at, isReadOnly }) => at !== '/' && !isReadOnly).map(({ at }) => at);
     const isKept = (path: string): boolean => this.isData(path) || volumes.some((at) => isWithin(path, at));

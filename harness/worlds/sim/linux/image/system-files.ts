@@ -31,11 +31,12 @@ const devices = layerOf({
   '/shm': { mode: FileType.folder | 0o1777 },
 });
 
-export function systemMounts(hostname: string, address: string, cpus: number): LayerMount[] {
+/** @param hasOwnEntry whether `/etc/hosts` has the host name */
+export function systemMounts(hostname: string, address: string, cpus: number, hasOwnEntry: boolean): LayerMount[] {
   const file = (at: string, entry: Entry): LayerMount => ({ at, layer: layerOf({ '/': entry }), isReadOnly: false });
   return [
     file('/etc/hostname', lines(hostname)),
-    file('/etc/hosts', lines('127.0.0.1\tlocalhost', `${address}\t${hostname}`)),
+    file('/etc/hosts', lines('127.0.0.1\tlocalhost', ...(hasOwnEntry ? [`${address}\t${hostname}`] : []))),
     file('/etc/resolv.conf', lines(`nameserver ${nameServer}`, 'options ndots:0')),
     { at: '/dev', layer: devices, isReadOnly: false },
     { at: '/proc', layer: procLayer(hostname, cpus), isReadOnly: true },

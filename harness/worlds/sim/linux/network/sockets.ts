@@ -135,8 +135,13 @@ export class Sockets {
       return;
     }
     // Docker's name server forgets a container while it is down.
-    const answer = answerQuery(bytes, (name) => machine.resolve(name).filter((address) => !machine.isDown(address)));
-    if (answer !== undefined) post('datagram', [id, ipNumber(nameServer), to.port], answer);
+    const resolve = (name: string): string[] => machine.resolve(name).filter((address) => !machine.isDown(address));
+    const delay = machine.lookups.begin();
+    const answer = answerQuery(bytes, delay === undefined ? undefined : resolve);
+    if (answer === undefined) return;
+    const deliver = (): void => post('datagram', [id, ipNumber(nameServer), to.port], answer);
+    if (delay) machine.after(delay, deliver);
+    else deliver();
   }
 
   private answerNetlink([id, port, protocol, listingSize]: Values, bytes: Buffer): void {

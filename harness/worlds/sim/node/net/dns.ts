@@ -23,8 +23,14 @@ const addressesOf = ({ machine }: NodeProcess, name: string): string[] => [
   ...machine.resolve(name.toLowerCase().replace(/\.$/, '')),
 ];
 
+/** Whether `/etc/hosts` would have it. */
+const isLocalName = ({ machine }: NodeProcess, name: string): boolean =>
+  name === 'localhost' || (name === machine.id && !machine.lookups.hidesOwnName());
+
 function getaddrinfo(owner: NodeProcess, query: Query, name: string, family: number): number {
-  owner.defer(lookupTime, () => {
+  const delay = isLocalName(owner, name) ? 0 : owner.machine.lookups.begin();
+  owner.defer(lookupTime + (delay ?? 0), () => {
+    if (delay === undefined) return query.oncomplete(errorNumber('EAI_AGAIN'), []);
     const addresses = family === 6 ? [] : addressesOf(owner, name);
     query.oncomplete(addresses.length === 0 ? errorNumber('EAI_NONAME') : 0, addresses);
   });
@@ -33,7 +39,9 @@ function getaddrinfo(owner: NodeProcess, query: Query, name: string, family: num
 
 /** Nodes have only A records. */
 function queryRecords(owner: NodeProcess, method: string, query: Query, name: string): number {
-  owner.defer(lookupTime, () => {
+  const delay = owner.machine.lookups.begin();
+  owner.defer(lookupTime + (delay ?? 0), () => {
+    if (delay === undefined) return query.oncomplete('ESERVFAIL');
     const addresses = addressesOf(owner, name);
     if (addresses.length === 0) query.oncomplete('ENOTFOUND');
     else if (method !== 'queryA') query.oncomplete('ENODATA');

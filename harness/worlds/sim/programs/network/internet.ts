@@ -27,6 +27,8 @@ export const loopback = '127.0.0.1';
 /** From TEST-NET-1 (RFC 5737), which no real host uses. */
 export const addressOf = (index: number): string => `192.0.2.${index + 1}`;
 const maxAddresses = 254;
+/** A machine that changes its address alternates between its first and the one that is this much higher. */
+const spareOffset = maxAddresses / 2;
 
 /**
  * Some servers trust or announce only private addresses, as Docker's are. Clients are still given those of `addressOf`, because a
@@ -68,6 +70,7 @@ export class Internet {
   /** The address that a machine sees as its own. */
   readonly ownAddressOf: (index: number) => string;
   private readonly byAddress = new Map<string, ProgramHost>();
+  private readonly byClientAddress = new Map<string, ProgramHost>();
   private readonly names = new Map<string, string[]>([['localhost', [loopback]]]);
   /** The machines that each one has looked up, connected to or sent a datagram to. */
   private readonly contacts = new Map<ProgramHost, Set<ProgramHost>>();
@@ -91,7 +94,25 @@ export class Internet {
     assert(this.hosts.length < this.maxHosts, `this simulation has room for ${this.maxHosts} machines`);
     this.hosts.push(host);
     for (const address of [host.address, addressOf(host.index)]) this.byAddress.set(address, host);
+    this.byClientAddress.set(addressOf(host.index), host);
     this.name(host, [host.id, ...aliases]);
+  }
+
+  /** Nothing answers at its old address, except that the clients go on using the one that they were given. It must be down. */
+  changeAddress(host: ProgramHost): void {
+    assert(
+      this.hosts.length <= spareOffset,
+      `only in a simulation of up to ${spareOffset} machines can one change its address`,
+    );
+    const [old, first] = [host.address, this.ownAddressOf(host.index)];
+    host.address = old === first ? this.ownAddressOf(host.index + spareOffset) : first;
+    this.byAddress.delete(old);
+    this.byAddress.set(host.address, host);
+    for (const [name, addresses] of this.names)
+      this.names.set(
+        name,
+        addresses.map((address) => (address === old ? host.address : address)),
+      );
   }
 
   name(host: ProgramHost, names: readonly string[]): void {
@@ -128,8 +149,10 @@ export class Internet {
   }
 
   /** Replaces an address that clients are given by the machine's own. */
-  translate({ address, port }: Endpoint): Endpoint {
-    return { address: this.byAddress.get(address)?.address ?? address, port };
+  translate(from: ProgramHost, { address, port }: Endpoint): Endpoint {
+    const isClient = from.index === 0 || from.isClient;
+    const host = this.byAddress.get(address) ?? (isClient ? this.byClientAddress.get(address) : undefined);
+    return { address: host?.address ?? address, port };
   }
 
   /** Whether a packet from `from` would reach `to` now. */

@@ -36,7 +36,7 @@ export function bind(process: ProgramProcess, at: Endpoint, receive: Receiver): 
   const socket: DatagramSocket = {
     port,
     send(bytes, given, refused) {
-      const to = internet.translate(given);
+      const to = internet.translate(host, given);
       const peer = internet.route(host, to.address);
       if (peer === undefined || !handles.has(socket)) return;
       internet.contact(host, to.address);

@@ -2,11 +2,10 @@
 
 import { sumBy } from 'es-toolkit';
 import type { Fault } from '#harness/core/model/types';
-import type { MoveContext } from '../play/state.ts';
-import { nameOf } from '../play/words.ts';
-import type { MoveDefinition } from './definition.ts';
-import { ledReplicas, worldWith } from './needs.ts';
-import { canLeave } from './parts/outages.ts';
+import type { MoveContext } from '../../play/state.ts';
+import type { MoveDefinition } from '../definition.ts';
+import { ledReplicas, worldWith } from '../needs.ts';
+import { impair, targetsOf } from './impair.ts';
 
 export const hangDisk: MoveDefinition<'hang-disk'> = {
   name: 'hang-disk',
@@ -24,14 +23,15 @@ export const hangDisk: MoveDefinition<'hang-disk'> = {
   play,
 };
 
-async function play({ round, search, nodes, tell }: MoveContext): Promise<void> {
-  const target = nodes.find((node) => round.disruptions.at(node).length === 0 && canLeave(round, node, 'pause'));
+async function play(context: MoveContext): Promise<void> {
+  const [target] = targetsOf(context, 'pause');
   if (target === undefined) return;
-  const fault = await search.tryInject('disk-slow', { target, hangs: 'yes', byMs: 1 });
-  if (fault === undefined) return;
-  tell(`the disk of ${nameOf(search, [target])} hangs`);
-  const end = `the disk of ${target} goes on`;
-  round.disruptions.add({ kind: 'outage', nemesis: 'disk-slow', nodes: [target], end, heal: fault.heal });
+  await impair(context, target, {
+    nemesis: 'disk-slow',
+    options: { hangs: 'yes', byMs: 1 },
+    begins: (name) => `the disk of ${name} hangs`,
+    ends: (node) => `the disk of ${node} goes on`,
+  });
 }
 
 function countHeldSyncs(faults: readonly Fault[]): number {

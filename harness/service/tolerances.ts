@@ -1,0 +1,27 @@
+/** Reads what a service `tolerates`. */
+
+import { type Tolerance, tolerances } from '../core/search/tolerances.ts';
+import { mistake, preview } from './mistakes.ts';
+
+export interface ServiceTolerances {
+  /**
+   * The [faults of a machine](operations.md#failing-machines) that a correct service need not survive, but this one does. The search then
+   * injects them. Each needs nodes that survive a kill.
+   *
+   * @example tolerates: ['full-disk', 'new-address']
+   */
+  readonly tolerates?: readonly Tolerance[];
+}
+
+/**
+ * @param isSearched whether the service has promises, without which it has no search
+ * @throws HarnessError if one is unknown, or would have no effect
+ */
+export function readTolerances({ tolerates = [] }: ServiceTolerances, isSearched: boolean): readonly Tolerance[] {
+  const hint = `Give a list with any of ${tolerances.map((name) => `'${name}'`).join(', ')}.`;
+  if (!Array.isArray(tolerates) || tolerates.some((name) => !tolerances.includes(name)))
+    throw mistake(`\`tolerates\` cannot be ${preview(tolerates)}.`, hint);
+  if (tolerates.length > 0 && !isSearched)
+    throw mistake('Only the search uses `tolerates`, and this service has none.', 'Add `implements` or `survives`.');
+  return tolerates;
+}
