@@ -47,7 +47,7 @@ export async function inSimulator(
   const pool = createPool({ workers, registryUrl, registry });
   const runBatch = sharingRuns(pool, tested, options.overrides ?? {});
   // Simulated runs hold no real resources, so an interruption can stop them immediately.
-  const stop = (): void => void pool.close();
+  const stop = (): void => void pool.interrupt();
   signal.addEventListener('abort', stop);
   if (signal.aborted) stop();
   // After a refusal, the other tests end with the pool, and have no result.

@@ -1,8 +1,15 @@
 /** A pool of worker threads. With zero workers, tasks run on the main thread, which starts faster and is easier to debug. */
 
+import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import type { Worker } from 'node:worker_threads';
-import type { Pool as BasePool, ProgressListener, Task, TaskResult } from '#harness/loop/workers/task';
+import {
+  type Pool as BasePool,
+  isOfSearch,
+  type ProgressListener,
+  type Task,
+  type TaskResult,
+} from '#harness/loop/workers/task';
 import { startThread } from '#harness/loop/workers/thread';
 import { heartbeatMs } from '#harness/run/heartbeat';
 import { createActivity } from '#harness/worlds/sim/activity';
@@ -15,13 +22,15 @@ import type { WorkerData, WorkerMessage } from './worker.ts';
 export type WorkerPool = Pool & {
   /** Stops all workers immediately. Idempotent. */
   close(): Promise<void>;
+  /** The same, but the running trials of a search first get a moment to return what they have. */
+  interrupt(): Promise<void>;
 };
 
 type AnyTask = Task | CatalogueTask;
 type AnyResult = TaskResult | CatalogueResult;
 
 /** It does not know which task has which result. */
-type AnyPool = BasePool<AnyTask, AnyResult> & Pick<WorkerPool, 'close'>;
+type AnyPool = BasePool<AnyTask, AnyResult> & Pick<WorkerPool, 'close' | 'interrupt'>;
 
 export const defaultWorkers = (): number => availableParallelism();
 
@@ -132,6 +141,13 @@ function createThreads({ workers, registryUrl }: PoolOptions): AnyPool {
     }
   };
 
+  const close = async (): Promise<void> => {
+    closed = true;
+    clearInterval(heartbeat);
+    for (const { reject } of queue.splice(0)) reject(new Error('the pool is closed'));
+    await Promise.all([...all].map((worker) => worker.terminate()));
+  };
+
   return {
     width: workers,
     run: (task, progress) =>
@@ -143,13 +159,27 @@ function createThreads({ workers, registryUrl }: PoolOptions): AnyPool {
         queue.push({ task, progress, resolve, reject });
         assignSoon();
       }),
-    async close() {
+    close,
+    async interrupt() {
       closed = true;
-      clearInterval(heartbeat);
-      for (const { reject } of queue.splice(0)) reject(new Error('the pool is closed'));
-      await Promise.all([...all].map((worker) => worker.terminate()));
+      await interruptTrials(busy);
+      await close();
     },
   };
+}
+
+/** A trial has to check its history before it returns. */
+const interruptionMs = 10_000;
+
+async function interruptTrials(busy: ReadonlyMap<Worker, PendingTask>): Promise<void> {
+  const workers = [...busy].flatMap(([worker, { task }]) => (isOfSearch(task) ? worker : []));
+  const signal = AbortSignal.timeout(interruptionMs);
+  await Promise.allSettled(
+    workers.map(async (worker) => {
+      worker.postMessage('interrupt');
+      while (busy.has(worker)) await once(worker, 'message', { signal });
+    }),
+  );
 }
 
 /** A run allocates many short-lived objects. A large young generation makes simulation a third faster. */
@@ -162,17 +192,17 @@ function startWorker(workerData: WorkerData): Worker {
 
 function createInline(registry: Registry): AnyPool {
   const closing = new AbortController();
+  const close = async (): Promise<void> => closing.abort(new Error('the pool is closed'));
   return {
     width: 1,
     async run(task, progress) {
       closing.signal.throwIfAborted();
       const result = await perform(task, registry, progress, closing.signal);
       // What was cut short is no result, as if its worker had been stopped.
-      closing.signal.throwIfAborted();
+      if (!isOfSearch(task)) closing.signal.throwIfAborted();
       return result;
     },
-    async close() {
-      closing.abort(new Error('the pool is closed'));
-    },
+    close,
+    interrupt: close,
   };
 }

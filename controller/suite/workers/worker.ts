@@ -2,7 +2,7 @@
 
 import { parentPort, workerData } from 'node:worker_threads';
 import { messageWithHint } from '#harness/core/util/errors';
-import type { Task, TaskResult } from '#harness/loop/workers/task';
+import { isOfSearch, type Task, type TaskResult } from '#harness/loop/workers/task';
 import { type Activity, shareActivity } from '#harness/worlds/sim/activity';
 import type { Registry } from '#targets/catalogue/find-test';
 import { perform } from '#targets/catalogue/perform';
@@ -26,9 +26,13 @@ const loading = import(registry) as Promise<Registry>;
 
 const send = (message: WorkerMessage): void => parentPort?.postMessage(message);
 
-parentPort?.on('message', (task: Task | CatalogueTask) => {
+const interruption = new AbortController();
+
+parentPort?.on('message', (task: Task | CatalogueTask | 'interrupt') => {
+  if (task === 'interrupt') return interruption.abort();
+  const signal = isOfSearch(task) ? interruption.signal : undefined;
   loading
-    .then((loaded) => perform(task, loaded, (progress) => send({ progress })))
+    .then((loaded) => perform(task, loaded, (progress) => send({ progress }), signal))
     .then(
       (result): WorkerAnswer => ({ result }),
       (error: unknown): WorkerAnswer => ({ error: messageWithHint(error) }),

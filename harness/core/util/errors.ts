@@ -55,6 +55,9 @@ export class Refusal extends HarnessError {
 /** A service or one of its programs needs something that the simulator lacks. */
 export class SimulationRefusal extends Refusal {}
 
+/** A client or a hook does. Unlike a rare path of a server, that would cost most trials of a search their verdict. */
+export class UnsimulatedClient extends SimulationRefusal {}
+
 /** A run could not go on, and something that the simulator lacks may be the cause. Its test is inconclusive. */
 export class SimulationGap extends HarnessError {
   constructor(message: string) {

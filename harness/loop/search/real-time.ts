@@ -54,7 +54,7 @@ export function searchInRealTime(job: Job, width: number, run = runLive): Search
     if (stall !== undefined) return stall.message;
     job.errors.push(...errors);
     followsVerdict ||= result !== undefined && result.valid !== 'unknown';
-    const wasCutShort = own.signal.aborted && result?.valid === 'unknown';
+    const wasCutShort = ended.aborted && result?.valid === 'unknown';
     if (wasCutShort) discard(result);
     return wasCutShort ? undefined : result;
   }

@@ -36,6 +36,7 @@ import {
 } from './first-execution.ts';
 import { withHangStacks } from './hang-stacks.ts';
 import type { CrashResult, Planned, ProgressListener, Task, TaskResult } from './task.ts';
+import { isOfSearch } from './task.ts';
 
 /** A task's test with its names resolved. */
 export interface Context {
@@ -43,8 +44,10 @@ export interface Context {
   readonly overrides: Overrides;
   readonly registry: Registries;
   readonly progress: ProgressListener | undefined;
-  /** Stops a task on the main thread. A worker is terminated instead. */
+  /** Stops a task on the main thread, and a trial on a worker. Any other worker is terminated instead. */
   readonly signal: AbortSignal | undefined;
+  /** A run that the signal has stopped is returned as far as it got. Default: it is no result. */
+  readonly keepsStopped?: boolean;
   /** See `StepControls.isTimeUp`. */
   readonly isTimeUp?: () => boolean;
 }
@@ -119,7 +122,7 @@ async function executeTrial(
   let wasTimeUp = false;
   const isTimeUp = (): boolean => (wasTimeUp = realMs() > end);
   const result = await runTest(
-    { ...context, signal, isTimeUp },
+    { ...context, signal, isTimeUp, keepsStopped: isOfSearch(task) },
     { seed },
     cost && { watchEvents: cost.watch, holdLogs, followsVerdict: peers.trials > 0, ...defined({ codeWatch }) },
   );
@@ -207,7 +210,7 @@ const crashOf = ({ seed, schedule }: Planned, message: string): CrashResult => (
 });
 
 export async function runTest(
-  { named, overrides, registry, progress, signal, isTimeUp }: Context,
+  { named, overrides, registry, progress, signal, isTimeUp, keepsStopped }: Context,
   plan: Planned,
   hooks: Pick<
     RunConfig,
@@ -227,7 +230,7 @@ export async function runTest(
       ...defined({ schedule, signal }),
       ...hooks,
     });
-    signal?.throwIfAborted();
+    if (!keepsStopped) signal?.throwIfAborted();
     return schedule === undefined ? run : { ...run, schedule };
   } catch (error) {
     const crash = crashOf(plan, isSystem(named.target) ? messageWithPlace(error) : messageWithHint(error));

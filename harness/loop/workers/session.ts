@@ -67,6 +67,8 @@ export async function unlessCrashed<Result extends { readonly kind: string }>(
   try {
     const result = await run();
     if (!isCrash(result)) return result;
+    // An interruption during the start of a run.
+    if (job.signal.aborted) return undefined;
     if (result.refused !== undefined && job.mayRefuse) throw new HarnessError(result.refused);
     noteError(job, result);
   } catch (error) {

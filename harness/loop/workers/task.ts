@@ -137,3 +137,6 @@ export type TaskResult =
   | TrialResult
   | ShrinkResult
   | CrashResult;
+
+/** Such a trial may have run for minutes, so it leaves its history and logs even if it is interrupted. */
+export const isOfSearch = (task: { readonly kind: string }): boolean => task.kind === 'trial' && 'peers' in task;

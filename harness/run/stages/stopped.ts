@@ -4,14 +4,22 @@ import { describeUnsimulated, firstMalfunction, stoppedNote } from '../../core/f
 import type { RunResult } from '../../core/model/finding.ts';
 import { type History, type Nanos, unknownNode } from '../../core/model/types.ts';
 import { type Checker, invalid, unknown, type Verdict } from '../../core/model/verdict.ts';
-import { BusyNode, HarnessError, HostOverload, messageWithHint, SimulationGap } from '../../core/util/errors.ts';
+import {
+  BusyNode,
+  HarnessError,
+  HostOverload,
+  messageWithHint,
+  SimulationGap,
+  UnsimulatedClient,
+} from '../../core/util/errors.ts';
 import { crashVerdicts } from '../crashes.ts';
 import type { PreparedRun } from './prepare.ts';
 
 /** Whether the error is this trial's own. One that every trial may have, such as a wrong command, ends the search. */
 export function endsOnlyTrial(error: unknown, { config, recorder }: PreparedRun, hasStarted: boolean): boolean {
   if (config.changed?.isTrial !== true || !(error instanceof HarnessError)) return false;
-  if (error instanceof HostOverload || error.code === 'interrupted' || error.code === 'missing') return false;
+  if (error instanceof HostOverload || error instanceof UnsimulatedClient) return false;
+  if (error.code === 'interrupted' || error.code === 'missing') return false;
   if (error instanceof BusyNode || config.followsVerdict === true) return true;
   const hasCrashed = recorder.soFar().events.some(({ kind }) => kind === 'crashed');
   return hasStarted && (error instanceof SimulationGap || hasCrashed);

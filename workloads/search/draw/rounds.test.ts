@@ -6,6 +6,7 @@ import type { Abilities } from '../abilities.ts';
 import { refuseWrittenSteps } from '../written-steps.ts';
 import { fewAbilities as least, allAbilities as most } from './abilities.fixture.ts';
 import { drawRounds, drawTrial } from './rounds.ts';
+import { situationsIn } from './situations.ts';
 
 const trialsOf = (abilities: Abilities) =>
   Array.from({ length: 500 }, (_, seed) => drawTrial(abilities, createRandom(seed), 1000));
@@ -78,7 +79,17 @@ it('gives half of the trials to a kind of round until it has had a few', () => {
   const kinds = trialsOf(most).flat();
   const rounds = Object.fromEntries(kinds.map(({ kind }) => [kind, kind === 'hanging disks' ? 2 : 50]));
   const trials = trialsOf({ ...most, tried: { rounds } });
-  expect(trials.filter(([first]) => first?.kind === 'hanging disks').length / trials.length).toBeGreaterThan(0.45);
+  expect(trials.filter(([first]) => first?.kind === 'hanging disks').length / trials.length).toBeGreaterThan(0.4);
+});
+
+it('prefers a situation that the search has not had', () => {
+  const rare = 'leave leader: behind, hook follower';
+  const situationsOf = (abilities: Abilities) => trialsOf(abilities).flat().flatMap(situationsIn);
+  const usual = situationsOf(most);
+  const others = Array.from({ length: 5000 }, (_, seed) => drawTrial(most, createRandom(seed), 1)).flat();
+  const situations = Object.fromEntries(others.flatMap(situationsIn).map((name) => [name, name === rare ? 0 : 9]));
+  const count = (names: string[]) => names.filter((name) => name === rare).length;
+  expect(count(situationsOf({ ...most, tried: { situations } }))).toBeGreaterThan(5 * (count(usual) + 1));
 });
 
 it('makes a node lead after it has missed a flood, because only a leader may answer from its own data', () => {

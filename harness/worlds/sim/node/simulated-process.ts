@@ -1,9 +1,11 @@
 /** One Node.js process or worker thread: its start, its events, and its instances of the built-in modules. */
+
 import { AsyncResource } from 'node:async_hooks';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Nanos } from '#harness/core/model/types';
-import { type HarnessError, SimulationRefusal } from '#harness/core/util/errors';
+import { type HarnessError, SimulationRefusal, UnsimulatedClient } from '#harness/core/util/errors';
+import { clientsId } from '../programs/journal.ts';
 import type { Cancel, Child, Machine, RunningProgram } from '../programs/machine.ts';
 import { builtinModules } from './builtins.ts';
 import { ProcessClock } from './clock.ts';
@@ -101,7 +103,8 @@ export class SimulatedProcess implements NodeProcess, RunningProgram {
   refusal(what: string, advice: string): HarnessError {
     const caller = this.caller();
     const origin = caller === undefined ? '' : ` The call came from ${caller}.`;
-    return new SimulationRefusal(`${this.machine.id} used ${what}, which cannot be simulated.${origin}`, advice);
+    const Thrown = this.machine.id === clientsId ? UnsimulatedClient : SimulationRefusal;
+    return new Thrown(`${this.machine.id} used ${what}, which cannot be simulated.${origin}`, advice);
   }
 
   caller(): string | undefined {
