@@ -3,6 +3,8 @@
 import { counted } from '../harness/core/measure/format.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import type { SuiteResult } from '../targets/catalogue/results.ts';
+import { costHeads, costLegend, costRows, costsOfServices, type ServiceCosts } from './costs/table.ts';
+import { cellText } from './costs/terminal.ts';
 import { type Entry, entriesOf, entryTitle } from './entries.ts';
 import { exemptionLines } from './exemptions.ts';
 import { displayStatus, totalsOf } from './model.ts';
@@ -91,6 +93,7 @@ export function markdownSummary(suite: SuiteResult, workspace?: string): string 
       ...(reproduction === undefined ? [] : [`<pre>${reproduction.map(escaped).join('\n')}</pre>`]),
       ...(replay === undefined ? [] : [`\`\`\`sh\n${replay}\n\`\`\``]),
     ]),
+    ...costsOfServices(suite.findings).flatMap(costBlocks),
     ...suite.findings
       .filter((finding) => pointSummary(finding).length > 0)
       .map((finding) => `**${escaped(finding.pattern.id)}**: ${pointSummary(finding).map(escaped).join('\n- ')}`),
@@ -129,6 +132,15 @@ function changeBlocks(suite: SuiteResult): string[] {
     ...table(['pattern', 'measurement', 'worst', 'oldest to newest', 'run'], measurements),
   ];
 }
+
+const costBlocks = ({ target, world, costs }: ServiceCosts): string[] => [
+  `### What each fault cost ${escaped(target)}`,
+  ...table(
+    costHeads,
+    costRows(costs).map(({ label, cells }) => [label, ...cells.map(cellText)]),
+  ),
+  escaped(costLegend(world)),
+];
 
 /** One block, or none without rows. */
 function table(heads: readonly string[], rows: readonly (readonly string[])[]): string[] {

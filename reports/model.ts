@@ -194,12 +194,14 @@ export const measures = ({ tests }: Finding): readonly string[] =>
 /** For each measurement of a search: its worst value, and the command that plays that trial again, if it was kept. */
 export function worstTrials(finding: Finding): string[] {
   return finding.tests.flatMap(({ measurements = [], search }) =>
-    measurements.map(({ name, value, unit, seed }) => {
-      const amount = unit === 'time' ? durationText(value) : `${formatCount(value)} ${unit}`;
-      const file = search?.worst?.find((run) => run.seed === seed)?.replayFile;
-      const replay = file === undefined ? '' : ` Replay it with \`${storedReplay(file, finding)}\`.`;
-      return `The worst value for \`${name}\` was ${amount}, on seed ${seedText(seed)}.${replay}`;
-    }),
+    measurements
+      .filter(({ isCost }) => !isCost)
+      .map(({ name, value, unit, seed }) => {
+        const amount = unit === 'time' ? durationText(value) : `${formatCount(value)} ${unit}`;
+        const file = search?.worst?.find((run) => run.seed === seed)?.replayFile;
+        const replay = file === undefined ? '' : ` Replay it with \`${storedReplay(file, finding)}\`.`;
+        return `The worst value for \`${name}\` was ${amount}, on seed ${seedText(seed)}.${replay}`;
+      }),
   );
 }
 

@@ -6,6 +6,7 @@
  * them began after its acknowledgement. A key without such a read makes the verdict unknown.
  */
 
+import type { Miss } from '../../harness/core/costs/model.ts';
 import { milliseconds } from '../../harness/core/model/define.ts';
 import type { History, Json, JsonObject, Operation } from '../../harness/core/model/types.ts';
 import type { Anomaly, Checker, Verdict } from '../../harness/core/model/verdict.ts';
@@ -33,6 +34,7 @@ export const dataLoss = (options: DataLossOptions = {}): Checker =>
   withProofs({
     name,
     check: (history) => check(history, options),
+    misses: (history, { details }) => ({ lost: Object(details).lost > 0 ? lossesIn(history) : [] }),
   });
 
 interface Counts {
@@ -50,19 +52,8 @@ interface Counts {
 
 function check(history: History, { lossWithinMs }: DataLossOptions): Verdict {
   const mayBeLost = lossWithinMs === undefined ? () => false : lossAtFailover(history, milliseconds(lossWithinMs));
-  const byKey = new Map<string, Operation[]>();
-  for (const operation of withEmptyReads(history, [])) {
-    if (['append', 'add', 'read'].includes(operation.action)) append(byKey, operation.key ?? '', operation);
-  }
-  const counts: Counts = {
-    acknowledged: 0,
-    lost: 0,
-    tolerated: 0,
-    phantoms: 0,
-    duplicated: 0,
-    recovered: 0,
-    unread: 0,
-  };
+  const byKey = operationsByKey(history);
+  const counts = noCounts();
   const anomalies = [...byKey].flatMap(([key, operations]) => {
     const index = indexKey(key, operations);
     const listed = new Map<string, number>();
@@ -81,6 +72,35 @@ function check(history: History, { lossWithinMs }: DataLossOptions): Verdict {
     return invalid(name, withLossCount(anomalies, loss), `${text}. ${anomalies[0]?.because}`, details);
   if (unread > 0) return unknown(name, `${text}; no final read followed ${unread} acknowledged values`, details);
   return valid(name, text, details);
+}
+
+const noCounts = (): Counts => ({
+  acknowledged: 0,
+  lost: 0,
+  tolerated: 0,
+  phantoms: 0,
+  duplicated: 0,
+  recovered: 0,
+  unread: 0,
+});
+
+function operationsByKey(history: History): Map<string, Operation[]> {
+  const byKey = new Map<string, Operation[]>();
+  for (const operation of withEmptyReads(history, [])) {
+    if (['append', 'add', 'read'].includes(operation.action)) append(byKey, operation.key ?? '', operation);
+  }
+  return byKey;
+}
+
+/** Also those that a failover explains, and those beyond `maxListed`. */
+function lossesIn(history: History): Miss[] {
+  const anomalies = [...operationsByKey(history)].flatMap(([key, operations]) => [
+    ...findLosses(indexKey(key, operations), noCounts(), () => false),
+  ]);
+  return anomalies.flatMap(({ operations }) => {
+    const [write, read] = [operations[0], operations.at(-1)].map((index) => history.operations[index ?? -1]);
+    return write === undefined || read === undefined ? [] : { write, read };
+  });
 }
 
 interface Read {

@@ -164,6 +164,7 @@ export function defineService(
       stubs,
       ...defined({ helpers, image, programs, changes, clientProgram, holdsOutput: application?.suite && true }),
       ...status,
+      ...(layout.groups !== undefined && layout.groups.length > 0 && { groups: layout.groups }),
       survivesPowerLoss: [service, ...contracts.map(({ promises }) => promises)].some(
         ({ survives }) => survives === 'power-loss',
       ),

@@ -47,7 +47,7 @@ export const serviceKeys: Readonly<Record<keyof Service | 'services', 0>> = {
   scenario: 0,
   reference: 0,
 };
-export const scenarioKeys: Readonly<Record<Exclude<keyof Scenario, 'steps'>, 0>> = {
+export const scenarioKeys: Readonly<Record<Exclude<keyof Scenario, 'steps' | 'costs'>, 0>> = {
   nodes: 0,
   workload: 0,
   workloadOptions: 0,

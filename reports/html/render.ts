@@ -14,10 +14,12 @@ import { defined } from '../../harness/core/util/defined.ts';
 import type { Finding, SuiteResult } from '../../targets/catalogue/results.ts';
 import type { EvaluatedClaim } from '../../targets/claims/model.ts';
 import type { MutationResult } from '../../targets/mutate/results.ts';
+import { CostSections } from '../costs/section.ts';
 import { type FlawPage, findingPage } from '../finding-page.ts';
 import { codeOf } from '../reached-code.ts';
 import { abridged } from '../run-page.ts';
 import { isSearchOfRounds, type SearchPage, searchPage } from '../search/page.ts';
+import { promisesOf } from '../search/promises.ts';
 import { statusGlyph, statusLabel } from '../status.ts';
 import { tracedPage } from '../trace/page-trace.ts';
 import { appName, assets } from './assets.ts';
@@ -33,6 +35,7 @@ import { ComparisonSection } from './view/proof/comparison.ts';
 import { FurtherEvidence } from './view/proof/further-evidence.ts';
 import { ReachedCode } from './view/reached-code.ts';
 import { SearchView } from './view/search/page.ts';
+import { Promises } from './view/search/promises.ts';
 import { Stability } from './view/stability.ts';
 import { firstState, noActions } from './view/state.ts';
 
@@ -43,12 +46,15 @@ import { firstState, noActions } from './view/state.ts';
  * @param folder the run's folder, from which traces are read
  */
 export function renderFinding(finding: Finding, suite: SuiteResult, isAbridged = false, folder?: string): string {
-  if (isSearchOfRounds(finding)) return renderSearch(searchPage(finding, suite, folder));
+  const costs = html`<${CostSections} finding=${finding} folder=${folder} />`;
+  if (isSearchOfRounds(finding)) return renderSearch(searchPage(finding, suite, folder), costs);
   const whole = isAbridged ? findingPage(finding, suite) : tracedPage(finding, suite, folder);
   const page = isAbridged ? { ...whole, flaws: whole.flaws.map(abridgedFlaw) } : whole;
+  const hasPassed = finding.outcome === 'PASS';
   const body = html`<main class="static"><${Head} page=${page} /><${Chain} finding=${finding} />
+    ${hasPassed && html`<${Promises} promises=${promisesOf(finding)} />${costs}`}
     <div id="page"><${Page} page=${page} state=${firstState(page)} actions=${noActions} slots=${{ Particulars, ComparisonSection, FurtherEvidence, Stability }} /></div>
-    <${ReachedCode} programs=${codeOf(finding)} /><${Foot} page=${page} /></main>` as VNode;
+    ${!hasPassed && costs}<${ReachedCode} programs=${codeOf(finding)} /><${Foot} page=${page} /></main>` as VNode;
   return document({
     title: `${statusGlyph(page.status)} ${page.id} ${statusLabel(page.status)}`,
     kind: 'finding',
@@ -59,11 +65,11 @@ export function renderFinding(finding: Finding, suite: SuiteResult, isAbridged =
   });
 }
 
-const renderSearch = (page: SearchPage): string =>
+const renderSearch = (page: SearchPage, costs: unknown): string =>
   document({
     title: `${statusGlyph(page.status)} ${page.id} ${statusLabel(page.status)}`,
     kind: 'search',
-    body: render(html`<${SearchView} page=${page} />` as VNode),
+    body: render(html`<${SearchView} page=${page} costs=${costs} />` as VNode),
     data: gzipSync(JSON.stringify(page.cases.map(({ trace }) => trace ?? null))).toString('base64'),
   });
 

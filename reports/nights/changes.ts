@@ -108,7 +108,10 @@ export function notableMeasurements({ changes, findings }: SuiteResult): Measure
   const all = changes?.measurements ?? [];
   const targetOf = ({ pattern }: MeasurementTrend): string =>
     findings.find((one) => one.pattern.id === pattern)?.target ?? '';
-  return [...new Set([...all.filter(({ isWorse }) => isWorse), ...groupsOf(all, targetOf).flatMap(worstValues)])];
+  const ofCheckers = all.filter(({ isCost }) => !isCost);
+  return [
+    ...new Set([...all.filter(({ isWorse }) => isWorse), ...groupsOf(ofCheckers, targetOf).flatMap(worstValues)]),
+  ];
 }
 
 export const amountText = (value: number, unit: string): string =>

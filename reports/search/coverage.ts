@@ -35,7 +35,7 @@ export interface CoveragePage {
   /** With a table for each activity. The summary is empty if no site was seen. */
   readonly sites: { readonly summary: string; readonly tables: readonly CountTable[] };
   readonly code: readonly ProgramCode[];
-  /** What was checked and measured, and what was not because the service does not promise it. */
+  /** What was checked and measured. */
   readonly remarks: readonly string[];
 }
 
@@ -57,7 +57,7 @@ const pointsOfRun = 48;
 export function coveragePage(finding: Finding, result: TestResult): CoveragePage {
   const { search, shown, tried } = result;
   const history = shown?.history;
-  const { counts, sites = {}, remarks } = search?.coverage ?? coverageOfRun(history);
+  const { counts, sites = {} } = coverageOf(result);
   const { operations = {}, seen: _seen, effects: _effects, crashSites: _crashSites, ...others } = counts;
   const { succeeded = 0, failed = 0 } = operations;
   const length = search?.simulated ?? history?.endedAt ?? 0;
@@ -86,14 +86,15 @@ export function coveragePage(finding: Finding, result: TestResult): CoveragePage
     ),
     sites: { summary: siteSummary(counts, search !== undefined, sites), tables: siteTables(sites) },
     code: codeOf(finding),
-    remarks: [...checksOf(finding, result), ...remarks.map(sentence)],
+    remarks: checksOf(finding, result),
   };
 }
 
-const coverageOfRun = (history: History | undefined): SearchCoverage =>
-  history === undefined
-    ? noTrials.coverage
-    : addCoverage(searchCoverageOf(history) ?? noTrials.coverage, coverageOfAssertions(history));
+export function coverageOf({ search, shown }: TestResult): SearchCoverage {
+  const history = shown?.history;
+  if (search !== undefined || history === undefined) return search?.coverage ?? noTrials.coverage;
+  return addCoverage(searchCoverageOf(history) ?? noTrials.coverage, coverageOfAssertions(history));
+}
 
 const roundedText = (length: Nanos): string =>
   length < 3600e9 ? durationText(length) : formatLongDuration(Math.round(length / 60e9) * 60e9);

@@ -6,6 +6,7 @@ import { counted, formatCount } from '../../harness/core/measure/format.ts';
 import { whyInconclusive } from '../../harness/core/model/finding.ts';
 import type { History } from '../../harness/core/model/types.ts';
 import type { Anomaly } from '../../harness/core/model/verdict.ts';
+import { guaranteeOf } from '../../harness/core/test/anomalies.ts';
 import { leftOutBy } from '../../harness/core/test/concerns.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
 import { seedText } from '../../harness/core/util/random.ts';
@@ -16,7 +17,8 @@ import { storedReplay } from '../replay-command.ts';
 import type { DisplayStatus } from '../status.ts';
 import { durationText, sentence } from '../text.ts';
 import { readTrace, withMasked } from '../trace/stored.ts';
-import { type CoveragePage, coveragePage } from './coverage.ts';
+import { type CoveragePage, coverageOf, coveragePage } from './coverage.ts';
+import { type PromiseRow, promisesOf } from './promises.ts';
 import { type CaseTrace, caseTrace } from './trace.ts';
 
 export interface SearchPage {
@@ -30,8 +32,9 @@ export interface SearchPage {
   readonly cases: readonly Case[];
   /** The number of trials without a verdict. Only the first are among the cases. */
   readonly undecided: number;
-  /** Why a pass is partial, as sentences. */
+  /** What was left out, or not promised, as sentences. */
   readonly gaps: readonly string[];
+  readonly promises: readonly PromiseRow[];
   readonly coverage: CoveragePage;
   readonly environment: readonly (readonly [name: string, value: string])[];
 }
@@ -43,6 +46,10 @@ export interface Case {
   /** Follows the sentence in a list of cases. */
   readonly label: string;
   readonly replay: string | undefined;
+  /** What a correct service would have done. */
+  readonly guarantee?: string | undefined;
+  /** The stored runs. The first is the one that is told. */
+  readonly histories: readonly (readonly [name: string, file: string])[];
   /** How it was found and shrunk. */
   readonly origin: string;
   /** The runs that are not told, each with its replay command. */
@@ -77,7 +84,7 @@ export function searchPage(finding: Finding, suite: SuiteResult, folder?: string
     // Telling all of them would let the page grow with the search.
     ...undecided.map((run) => undecidedCase(run, context, violations.length === 0 && run === undecided[0])),
   ];
-  const gaps = leftOutBy(result);
+  const gaps = [...leftOutBy(result), ...coverageOf(result).remarks];
   return {
     id: finding.pattern.id,
     status: displayStatus(finding),
@@ -88,6 +95,7 @@ export function searchPage(finding: Finding, suite: SuiteResult, folder?: string
     undecided: Math.max(result.inconclusive, undecided.length),
     // A search that a new failure has ended was not meant to cover everything.
     gaps: outcome === 'FAIL' && finding.accepted === undefined ? [] : gaps.map(sentence),
+    promises: promisesOf(finding),
     coverage: coveragePage(finding, result),
     environment: [
       ['world', finding.world === 'sim' ? 'simulator (virtual time)' : finding.world],
@@ -137,6 +145,11 @@ function failureCase(entry: ViolationEntry, context: Context): Case {
     sentence: text,
     label: status === 'known' ? 'A known failure.' : '',
     replay,
+    guarantee: guaranteeOf(anomaly.name),
+    histories:
+      original === undefined
+        ? fileOf('History', run)
+        : [...fileOf('Shrunk history', run), ...fileOf('Original history', result.shown)],
     origin: originOf(entry),
     otherRuns: [
       ...(original === undefined ? [] : [['The original run', original] as const]),
@@ -148,6 +161,11 @@ function failureCase(entry: ViolationEntry, context: Context): Case {
     anomaly,
     ...told(run, anomaly, context),
   };
+}
+
+function fileOf(name: string, run: RunResult | undefined): Case['histories'] {
+  const file = run?.file ?? run?.compressedFile;
+  return file === undefined ? [] : [[name, file]];
 }
 
 function originOf({ run, result }: ViolationEntry): string {
@@ -170,6 +188,7 @@ const undecidedCase = (run: RunResult, context: Context, isTold: boolean): Case 
   sentence: sentence(whyInconclusive(run)),
   label: `Seed ${seedText(run.seed)}.`,
   replay: commandFor(run, context) ?? findingReplay(context.finding),
+  histories: fileOf('History', run),
   origin: '',
   otherRuns: [],
   otherAnomalies: [],

@@ -138,7 +138,7 @@ function trendsOf(runs: readonly StoredRun[]): Trend[] {
       if (status === 'skipped') continue;
       const trend = trends.get(pattern) ?? { page, points: [], values: [] };
       trend.points.push({ run: id, status, hasPage: summary?.hasPage ?? false });
-      trend.values.push(...measurements);
+      trend.values.push(...measurements.filter(({ isCost }) => !isCost));
       trends.set(pattern, trend);
     }
   }

@@ -14,6 +14,7 @@ import { groupsOf } from '../../harness/core/util/groups.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import type { Coverage, Finding, SuiteResult } from '../../targets/catalogue/results.ts';
 import { configurationLines } from '../configuration.ts';
+import { costLines } from '../costs/terminal.ts';
 import { exemptionLines } from '../exemptions.ts';
 import { untestedLine } from '../fault-coverage.ts';
 import {
@@ -154,6 +155,7 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
       const explained = configuration === undefined || configuration.start.outcome === 'serves' ? bad : [];
       for (const finding of explained) for (const line of failureDetails(finding, suite, paths, chalk)) print(line);
       if (configuration !== undefined) for (const line of configurationLines(configuration, verbose)) print(line);
+      if (!brief) for (const line of costLines(suite.findings, verbose)) print(line);
       for (const line of changeLines(suite)) print(line);
       print('');
       for (const warning of suite.warnings ?? []) print(chalk.yellow(`warning: ${visible(warning)}`));

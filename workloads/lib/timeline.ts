@@ -1,8 +1,8 @@
 /** Finds operations and leaders by their time, also in a long history. */
 
+import { countWhile } from '#harness/core/util/sorted';
 import type { Interval } from '../../harness/core/measure/phases.ts';
 import type { History, Nanos, NodeId, Operation } from '../../harness/core/model/types.ts';
-import { countWhile } from './sorted.ts';
 
 /** The operations that were called in the interval, but not at its end. They must be in the order of the history. */
 export const calledIn = (operations: readonly Operation[], { from, to }: Interval): Operation[] =>

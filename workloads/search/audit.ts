@@ -1,9 +1,9 @@
 /** An audit reads the same data at every replica. The load alone might not read a diverged replica for a long time. */
 
+import { countWhile } from '#harness/core/util/sorted';
 import { isOk } from '../../harness/core/measure/outcomes.ts';
 import type { StepControls } from '../../harness/core/model/steps.ts';
 import type { Invocation, Nanos, NodeId, Operation } from '../../harness/core/model/types.ts';
-import { countWhile } from '../lib/sorted.ts';
 
 const batchSize = 16;
 /** An audit also reads the keys of this many older operations. */

@@ -2,12 +2,13 @@
  * Looks for a violation between two episodes, so that a long run can stop there. Checking the whole history each time would take
  * quadratic time. So the rules mostly see only its end, and what they find there is confirmed on the whole.
  */
+
+import { countWhile } from '#harness/core/util/sorted';
 import type { StepControls } from '../../harness/core/model/steps.ts';
 import type { History, Nanos } from '../../harness/core/model/types.ts';
 import type { Checker } from '../../harness/core/model/verdict.ts';
 import { selfCheckVerdicts } from '../../harness/core/self-checks/verdicts.ts';
 import { isKnown, newAnomaliesIn } from '../../harness/core/test/known.ts';
-import { countWhile } from '../lib/sorted.ts';
 
 /** The whole history is checked whenever it has grown by this factor. */
 const growth = 2;

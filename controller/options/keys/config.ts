@@ -100,6 +100,7 @@ const system = shapeOf<System & ComposeSystem>({
   isHeavy: 0,
   recordCalls: 0,
   holdsOutput: 0,
+  groups: 0,
   survivesPowerLoss: 0,
   isolated: 0,
   stubs: checkedElsewhere,

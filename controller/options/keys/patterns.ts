@@ -21,7 +21,7 @@ export const faultPlan = oneOf({
   swarm: shapeOf<PlanWith<'swarm'>>({ swarm: part, keep: 0 }),
 });
 
-export const checker = shapeOf<Checker>({ name: 0, check: 0, watch: 0, readAgain: 0 });
+export const checker = shapeOf<Checker>({ name: 0, check: 0, watch: 0, misses: 0, readAgain: 0 });
 
 const limit = strictShapeOf<NonNullable<Scenario['liveness']>>({ within: 0 });
 
@@ -41,6 +41,7 @@ export function scenarioOf(workloads: readonly string[]): Shape {
     rules: 0,
     faults: faultPlan,
     steps: checkedElsewhere,
+    costs: 0,
     liveness: limit,
     recoverWithin: 0,
     failover: 0,

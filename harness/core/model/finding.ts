@@ -1,5 +1,7 @@
 /** The results of runs, tests, patterns and suites. `result.json` stores them as they are. */
 
+import type { Course } from '../costs/course.ts';
+import type { Costs } from '../costs/model.ts';
 import type { ExemptionCounts } from '../exemptions/exemptions.ts';
 import type { NightlyChanges, WorstValue } from '../nights/model.ts';
 import type { FailureName } from '../search/failures.ts';
@@ -57,6 +59,9 @@ export interface RunResult {
   readonly exemptions?: ExemptionCounts;
   /** What its test must put to the test, and whether this run has. */
   readonly witnesses?: readonly Witness[];
+  /** What its faults have cost the clients of a service. */
+  readonly costs?: Costs;
+  readonly course?: Course;
   /** When the load was stopped early because a violation had been found. */
   readonly stoppedAt?: Nanos;
   /** Set if the run failed, and ended before its steps or its load were over. */
@@ -143,7 +148,7 @@ export interface SearchedTrials extends SearchTotals {
   readonly failures: readonly DistinctFailure[];
   /** The first trials without a verdict. */
   readonly undecided?: readonly RunResult[];
-  /** The trials that passed with the worst value of a measurement. */
+  /** The trials with the worst value of a measurement or a cost. Only those with the longest outages keep their `course`. */
   readonly worst?: readonly RunResult[];
   /** Only in results of 0.13.0: the first trial that passed although a node did not answer its last audit. */
   readonly unanswered?: RunResult;
@@ -200,6 +205,8 @@ export interface Verified extends RunTotals {
   readonly leastServed?: number;
   /** The worst value of each measurement in any run. */
   readonly measurements?: readonly WorstValue[];
+  /** What the faults have cost in the runs with a verdict. */
+  readonly costs?: Costs;
   /** The exemptions of all runs together. */
   readonly exemptions?: ExemptionCounts;
   /** What limited the proof of any run, as clauses. A pass is then partial. */
@@ -230,7 +237,7 @@ export interface TestEvidence {
 export interface TestResult
   extends Pick<
     Verified,
-    'violations' | 'leastServed' | 'measurements' | 'exemptions' | 'witnesses' | 'operations' | 'faults'
+    'violations' | 'leastServed' | 'measurements' | 'costs' | 'exemptions' | 'witnesses' | 'operations' | 'faults'
   > {
   readonly test: Test;
   readonly outcome: Outcome;

@@ -1,4 +1,5 @@
 /** A pattern: the tests that look for one kind of failure, each with its scenario. */
+import type { CostView } from '../costs/model.ts';
 import type { Rules } from './rules.ts';
 import type { Steps } from './steps.ts';
 import type { Json, JsonObject, Nanos, VariantSettings, WorldKind } from './types.ts';
@@ -106,6 +107,8 @@ export interface Scenario {
   readonly leastSuccess?: number;
   /** Checkers in addition to the workload's own. */
   readonly checkers: readonly Checker[];
+  /** How the table of costs reads its history, or false for no table. Set by `implements`. Default: by the workload's `effects`. */
+  readonly costs?: CostView | false;
   /** Target settings, such as a small snapshot threshold. */
   readonly settings?: VariantSettings;
   /** Values that each run draws from its seed. They override the fields above. */
@@ -176,4 +179,6 @@ export interface PatternOfContract {
   readonly notCheckable?: string;
   /** A hash of each promise and its value, by which a later night knows that it was changed. */
   readonly promiseHashes?: readonly string[];
+  /** The promises as the config has them. Absent before 0.14.0. */
+  readonly promises?: Readonly<Record<string, unknown>>;
 }

@@ -207,6 +207,8 @@ export interface System {
   helpers?(nodes: readonly NodeId[], variant: VariantSettings): Readonly<Record<string, SystemContainer>>;
   /** `defineService` sets this from a `clientProgram` with a `container`. */
   readonly clientProgram?: ClientContainer;
+  /** `defineService` sets this from `groups`. The first keeps the data. */
+  readonly groups?: readonly { readonly name: string; readonly nodes: readonly NodeId[] }[];
   /** The service promises to survive a power loss, so the simulator runs its database servers from their images if it can. */
   readonly survivesPowerLoss?: boolean;
   /** What the simulator runs in place of a container, by service name. Default: what the container's settings imply. */

@@ -1,5 +1,6 @@
 /** Checkers and their verdicts. A verdict has three values, as in Jepsen; `unknown` never counts as a pass. */
 
+import type { Misses } from '../costs/model.ts';
 import type { ExemptionCounts } from '../exemptions/exemptions.ts';
 import type { Witness } from '../test/witnesses.ts';
 import type { NodeStacks } from '../trace/stacks.ts';
@@ -174,6 +175,8 @@ export interface Checker {
   check(history: History): Verdict;
   /** Starts checking while the run is in progress. Omit it if the checker needs the whole history. */
   watch?(header: HistoryHeader): Watch | undefined;
+  /** All writes that were lost or missed, for the table of costs. Default: those that the verdict's anomalies cite. */
+  misses?(history: History, verdict: Verdict): Misses;
   /** Sends further reads in the recovery phase of a service, such as of a write that a slow replica still lacks. */
   readAgain?(controls: StepControls): Promise<void>;
 }

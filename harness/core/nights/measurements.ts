@@ -1,4 +1,6 @@
 /** Finds the figures in a run's verdicts that are worth following from night to night. */
+import { labelOfCause } from '../costs/labels.ts';
+import type { Costs } from '../costs/model.ts';
 import type { RunResult } from '../model/finding.ts';
 import type { Verdict } from '../model/verdict.ts';
 import { groupsOf } from '../util/groups.ts';
@@ -6,9 +8,8 @@ import type { WorstValue } from './model.ts';
 
 const nanosPerMs = 1e6;
 
-export const measurementsOf = ({ verdicts, seed }: RunResult): WorstValue[] =>
-  verdicts
-    .flatMap(figuresOf)
+export const measurementsOf = ({ verdicts, costs, valid, seed }: RunResult): WorstValue[] =>
+  [...verdicts.flatMap(figuresOf), ...(costs === undefined || valid === 'unknown' ? [] : figuresOfCosts(costs))]
     .filter(({ value }) => Number.isFinite(value))
     .map((figure) => ({ ...figure, seed }));
 
@@ -34,5 +35,21 @@ function figuresOf({ checker, details, measured: isMeasurement }: Verdict): Omit
     return typeof p99Ms === 'number'
       ? { name: `${checker} p99 (${phase})`, value: p99Ms * nanosPerMs, unit: 'time' }
       : [];
+  });
+}
+
+/** A cost of 0 is a figure too, because a later night is compared with it. */
+function figuresOfCosts({ rows, leaderName }: Costs): Omit<WorstValue, 'seed'>[] {
+  return rows.flatMap(({ cause, lostWrites, staleReads, writes, reads }) => {
+    const cells = [
+      ['lost writes', lostWrites.worst?.value ?? 0, 'writes'],
+      ['stale reads', staleReads.worst?.value ?? 0, 'reads'],
+      ['time without writes', writes.longest?.value, 'time'],
+      ['time without reads', reads.longest?.value, 'time'],
+    ] as const;
+    const label = labelOfCause(cause, leaderName);
+    return cells.flatMap(([column, value, unit]) =>
+      value === undefined ? [] : { name: `${column} (${label})`, value, unit, isCost: true as const },
+    );
   });
 }

@@ -8,6 +8,8 @@ export interface WorstValue {
   /** `time` for nanoseconds, or the plural of what is counted. */
   readonly unit: string;
   readonly seed: number;
+  /** It is a cell of the table of costs, so a list of worst values leaves it out unless it got worse. */
+  readonly isCost?: true;
 }
 
 /** One suite, such as that of a nightly job. */

@@ -1,6 +1,7 @@
 /** Adds up the runs of a test: within a batch, across batches and across shards. */
 
-import { sumBy } from 'es-toolkit';
+import { omit, sumBy } from 'es-toolkit';
+import { addCosts } from '../../core/costs/model.ts';
 import { addExemptions } from '../../core/exemptions/exemptions.ts';
 import { caveatsOf, mergeCaveats } from '../../core/faults/caveats.ts';
 import { storedRoundsOf } from '../../core/measure/episodes.ts';
@@ -38,6 +39,7 @@ export function verifiedOf(run: RunResult): Verified {
     ...(valid === 'valid' ? defined({ leastServed: served }) : {}),
     ...defined({ exemptions }),
     ...worstOf(measurementsOf(run)),
+    ...defined({ costs: valid === 'unknown' ? undefined : run.costs }),
     ...addedUp(valid === 'invalid' ? violationsIn(run) : []),
     ...withAll(caveatsOf(run.verdicts)),
     ...witnessed(valid === 'unknown' ? [] : (run.witnesses ?? [])),
@@ -91,6 +93,7 @@ export function addVerified(a: Verified, b: Verified, baseSeed?: number): Verifi
     ...defined({ leastServed: leastServed([a.leastServed, b.leastServed]) }),
     ...defined({ exemptions: addExemptions([a.exemptions, b.exemptions]) }),
     ...worstOf([...(a.measurements ?? []), ...(b.measurements ?? [])]),
+    ...defined({ costs: addCosts([a.costs, b.costs]) }),
     ...addedUp([...(a.violations ?? []), ...(b.violations ?? [])]),
     ...withAll([...(a.caveats ?? []), ...(b.caveats ?? [])]),
     ...witnessed([...(a.witnesses ?? []), ...(b.witnesses ?? [])]),
@@ -151,7 +154,7 @@ export function compact<T extends Verified>(runs: T): T {
   const examples = groupsOf(sightings, ({ kind }) => kind).map(([{ run }]) => run);
   const shorten = (run: RunResult, index: number): RunResult => {
     if (index < detailedRuns || run === cited || examples.includes(run)) return run;
-    const { schedule: _, ...rest } = run;
+    const { schedule: _, ...rest } = omit(run, ['costs', 'course']);
     const reason = run.verdicts.filter(({ valid }) => valid === 'unknown').slice(0, 1);
     return { ...rest, verdicts: run.valid === 'unknown' ? reason.map(({ details: __, ...verdict }) => verdict) : [] };
   };

@@ -55,7 +55,7 @@ export function resultOf(runs: TestRuns, context: TestContext, otherConcerns: re
   const caveats = search === undefined ? (verified.caveats ?? []) : [];
   const otherCaveats = caveats.filter((caveat) => !caveatsOf(shown?.verdicts).includes(caveat));
   const mayBeKnown = known !== undefined && sweep === undefined && verified.failed.length > 0;
-  const { tried, operations, faults, violations, exemptions, witnesses, leastServed, measurements } = verified;
+  const { tried, operations, faults, violations, exemptions, witnesses, leastServed, measurements, costs } = verified;
   return {
     test,
     ...conclusion,
@@ -74,7 +74,7 @@ export function resultOf(runs: TestRuns, context: TestContext, otherConcerns: re
       ],
     }),
     inconclusive: search?.inconclusive ?? verified.inconclusive.length,
-    ...defined({ leastServed, measurements }),
+    ...defined({ leastServed, measurements, costs }),
     operations,
     faults,
   };

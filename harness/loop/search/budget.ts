@@ -159,7 +159,7 @@ export class SearchBudget implements Budget<TrialPlan, PlayedTrial> {
     if (this.#plan.kind === 'stored' && this.#plan.isShrunk)
       this.#totals = { ...this.#totals, untested: [...(this.#totals.untested ?? []), onlyShrunkSteps] };
 
-    const worst = this.#kept.storeWorst(sample);
+    const worst = this.#kept.worst();
     const code = (await this.#player.reachedCode?.()) ?? [];
     const { search, verified } = this.#runsWith(failures);
     return {

@@ -1,5 +1,8 @@
-/** Chooses the trials that a search keeps, and has each that did not pass stored as soon as it has ended. */
+/** Chooses the trials that a search keeps, and has each that did not pass, or that has a worst value, stored as soon as it has ended. */
 
+import { omit, uniqBy } from 'es-toolkit';
+import { plottedTrials } from '../../core/costs/course.ts';
+import { longestOutageOf } from '../../core/costs/model.ts';
 import type { DistinctFailure, KnownViolation, RunResult } from '../../core/model/finding.ts';
 import { recordsOf } from '../../core/nights/measurements.ts';
 import type { WorstValue } from '../../core/nights/model.ts';
@@ -26,8 +29,8 @@ export class KeptTrials {
   readonly #known: readonly KnownViolation[] | undefined;
   /** The moves of each failed trial that is kept, by its seed. */
   readonly #moves = new Map<number, string>();
-  /** The worst value of each measurement among the trials that passed, by its name. */
-  readonly #worst = new Map<string, WorstValue & { readonly trial: Trial }>();
+  /** The worst value of each measurement by its name, with its stored trial. */
+  readonly #worst = new Map<string, WorstValue & { readonly run: RunResult }>();
 
   constructor(files: TrialStore, known: readonly KnownViolation[] | undefined) {
     this.#files = files;
@@ -37,11 +40,20 @@ export class KeptTrials {
   /** Returns the failures that no earlier trial had. */
   add(trial: Trial, foundAfterMs: number): DistinctFailure[] {
     const { run } = trial;
-    if (run.valid === 'invalid') return this.#addFailed(trial, foundAfterMs);
-    if (run.valid === 'unknown' && this.undecided.length < maxUndecided) this.undecided.push(this.#files.store(trial));
-    else if (run.valid === 'valid') this.#addPassed(trial);
-    else this.#files.discard?.(run);
-    return [];
+    const before = [this.sample ?? [], this.#worstRuns()].flat();
+    let stored: RunResult | undefined;
+    const store = (): RunResult => {
+      stored ??= this.#files.store(trial);
+      return stored;
+    };
+    const firsts = run.valid === 'invalid' ? this.#addFailed(trial, foundAfterMs, store) : [];
+    if (run.valid === 'unknown' && this.undecided.length < maxUndecided) this.undecided.push(store());
+    if (run.valid === 'valid' && this.#isBetterSample(run)) this.sample = run;
+    // A trial that was behind another when it ended comes without its history.
+    const records = run.history === undefined ? [] : recordsOf(run, [...this.#worst.values()]);
+    for (const record of records) this.#worst.set(record.name, { ...record, run: withoutHistory(store()) });
+    this.#discardUnlessKept([...before, stored ?? run]);
+    return firsts;
   }
 
   /** The report has other trials to show. */
@@ -51,44 +63,38 @@ export class KeptTrials {
     if (sample !== undefined) this.#discardUnlessKept([sample]);
   }
 
-  /** @param shown the sample, which is stored already */
-  storeWorst(shown: RunResult | undefined): RunResult[] {
-    return this.#worstTrials().map((trial) =>
-      withoutHistory(trial.run.seed === shown?.seed ? shown : this.#files.store(trial)),
+  /** The trials with a worst value, longest outage first. */
+  worst(): RunResult[] {
+    const runs = this.#worstRuns().sort((a, b) => longestOutageOf(b) - longestOutageOf(a));
+    return runs.map((run, position) => ({
+      ...omit(run, position < plottedTrials ? [] : ['costs', 'course']),
+      verdicts: [],
+    }));
+  }
+
+  #isBetterSample({ operations }: RunResult): boolean {
+    const { sample } = this;
+    return sample === undefined || (sample.operations > shortTrial && operations < sample.operations);
+  }
+
+  #worstRuns(): RunResult[] {
+    return uniqBy(
+      [...this.#worst.values()].map(({ run }) => run),
+      ({ seed }) => seed,
     );
   }
 
-  #addPassed(trial: Trial): void {
-    const { run } = trial;
-    const { sample } = this;
-    const before = this.#passes();
-    if (sample === undefined || (sample.operations > shortTrial && run.operations < sample.operations))
-      this.sample = run;
-    // A trial that lost to a failing one comes without its history.
-    const records = run.history === undefined ? [] : recordsOf(run, [...this.#worst.values()]);
-    for (const record of records) this.#worst.set(record.name, { ...record, trial });
-    this.#discardUnlessKept([...before, run]);
-  }
-
-  #worstTrials(): Trial[] {
-    return [...new Set([...this.#worst.values()].map(({ trial }) => trial))];
-  }
-
-  #passes(): RunResult[] {
-    return [this.sample ?? [], this.#worstTrials().map(({ run }) => run)].flat();
-  }
-
   #discardUnlessKept(runs: readonly RunResult[]): void {
-    const kept = this.#passes();
-    for (const run of new Set(runs)) if (!kept.includes(run)) this.#files.discard?.(run);
+    const ofFailures = this.failures.flatMap(({ run, others = [] }) => [run, ...others]);
+    const kept = [this.sample ?? [], this.#worstRuns(), this.undecided, ofFailures].flat();
+    const seeds = new Set(kept.map(({ seed }) => seed));
+    for (const run of uniqBy(runs, ({ seed }) => seed)) if (!seeds.has(run.seed)) this.#files.discard?.(run);
   }
 
-  #addFailed(trial: Trial, foundAfterMs: number): DistinctFailure[] {
-    let stored: RunResult | undefined;
+  #addFailed(trial: Trial, foundAfterMs: number, storeTrial: () => RunResult): DistinctFailure[] {
     const store = (): RunResult => {
-      stored ??= this.#files.store(trial);
-      this.#moves.set(stored.seed, trial.moves ?? '');
-      return stored;
+      this.#moves.set(trial.run.seed, trial.moves ?? '');
+      return storeTrial();
     };
     const firsts: DistinctFailure[] = [];
     for (const name of failuresIn(trial.run.verdicts, this.#known)) {
@@ -105,7 +111,6 @@ export class KeptTrials {
       const updated = { ...earlier, trials: earlier.trials + 1, ...others };
       this.failures = this.failures.with(this.failures.indexOf(earlier), updated);
     }
-    if (stored === undefined) this.#files.discard?.(trial.run);
     return firsts;
   }
 

@@ -1,15 +1,19 @@
 /** Plays the trials of a search in the simulator, each on a fresh cluster. Only those that the result names are stored. */
 
 import { once } from 'node:events';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import type { RunResult } from '../../core/model/finding.ts';
 import type { ProgramHits } from '../../core/model/world.ts';
 import { fileLabelOf } from '../../core/test/test.ts';
 import { defined } from '../../core/util/defined.ts';
 import { seedText } from '../../core/util/random.ts';
+import { historyName } from '../../histories/store.ts';
 import { CodeLedger } from '../../worlds/sim/linux/coverage/ledger.ts';
 import type { Job } from '../job.ts';
 import { shrinkBySteps } from '../shrink/by-steps.ts';
+import { removeLogs } from '../workers/first-execution.ts';
 import { attempt, createSession, record, type Session, saveFirstExecution } from '../workers/session.ts';
 import type { Pool, TaskResult } from '../workers/task.ts';
 import type { SearchPlayer, TrialPlan } from './budget.ts';
@@ -25,6 +29,7 @@ const firstTrialsOvertimeMs = 30_000;
 export function searchInSimulator(pool: Pool, job: Job): SearchPlayer {
   const session = createSession(pool, job);
   const failedTrials = new Map<number, Trial & { readonly effort?: Effort }>();
+  const stored = new Set<number>();
   const { overrides } = job;
   const drawsRounds = overrides.isTrial === true && (overrides.rounds ?? overrides.duration) === undefined;
   /** What the earlier trials have decided about each one that is running or kept, by its seed. */
@@ -61,14 +66,24 @@ export function searchInSimulator(pool: Pool, job: Job): SearchPlayer {
     reachedFunctions: () => code?.count(),
     store(trial) {
       if (trial.run.valid === 'invalid') failedTrials.set(trial.run.seed, trial);
+      stored.add(trial.run.seed);
       return saveFirstExecution(session, trial, nameOf(trial.run));
     },
-    discard: ({ seed }) => void adjustments.delete(seed),
+    discard(run) {
+      adjustments.delete(run.seed);
+      failedTrials.delete(run.seed);
+      if (!stored.delete(run.seed)) return;
+      const file = historyName(job.pattern, job.test, nameOf(run));
+      removeLogs(job.store, file);
+      rmSync(join(job.store.folder, file), { force: true });
+    },
     async record(run) {
       // A run that was stopped has no hash, and would keep a worker busy again.
       if (run.hash === undefined && run.file !== undefined) return run;
       const first = failedTrials.get(run.seed);
       const earlier = first === undefined ? { passed: run } : { first };
+      // The logs of the repetition would be appended to those of a worst trial.
+      if (stored.has(run.seed)) removeLogs(job.store, historyName(job.pattern, job.test, nameOf(run)));
       const own = createSession(pool, jobFor(run.seed));
       return record(own, run, { name: nameOf(run), ...defined({ hash: run.hash }), ...earlier });
     },

@@ -44,16 +44,18 @@ import {
   withSubstitutions,
   withUnknownHosts,
 } from '../vacuity/vacuity.ts';
+import { costsIn } from './costs.ts';
 import { readLogLines } from './log-lines.ts';
 import type { PerformedRun } from './perform.ts';
 import type { PreparedRun } from './prepare.ts';
 
 /** @throws HarnessError if the history shows a mistake in the user's config */
 export function check(
-  { config, workload, checkers, roles, clientNodes }: PreparedRun,
+  run: PreparedRun,
   performed: PerformedRun,
   cleanupErrors: readonly string[],
 ): Omit<RunResult, 'milliseconds'> {
+  const { config, workload, checkers, roles, clientNodes } = run;
   const { target, scenario, settings, script, seed } = config;
   const { history, inconclusiveReasons, interrupted, stoppedAt, isExhausted = false } = performed;
   if (isSystem(target)) refuseUnreachable(history);
@@ -105,6 +107,7 @@ export function check(
     ...defined({ earlyEnd, continuation: config.changed?.continuation }),
     ...defined({ exemptions: exemptionsIn(decisive, checked.verdicts, config) }),
     ...(witnesses.length > 0 && { witnesses: witnesses.map((one) => ({ ...one, seen: Math.min(1, one.seen) })) }),
+    ...costsIn(history, checked.verdicts, run),
     ...(trail.length === 0 ? {} : { marks: [...new Set(trail)].sort() }),
     ...(world === 'sim' && !isSystem(target) ? { faultPairs: faultPairsOf(history, roles) } : {}),
   };

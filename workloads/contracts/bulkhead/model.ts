@@ -13,7 +13,7 @@ import { counted } from '#harness/core/measure/format';
 import { seconds } from '#harness/core/model/define';
 import type { Checker } from '#harness/core/model/verdict';
 import { itemAt } from '#harness/core/util/asserted';
-import { countWhile, maxOf, runningMax } from '../../lib/sorted.ts';
+import { countWhile, maxOf, runningMax } from '#harness/core/util/sorted';
 import type { Candidate, Given, Need } from '../parts/definition.ts';
 import { nameOf, promisesOf, requestsTo } from '../parts/dependency/dependency.ts';
 import {

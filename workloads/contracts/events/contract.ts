@@ -76,6 +76,7 @@ const takenEvent = z
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'events',
   promises,
+  costs: { probes: ['effects', 'deadLetters', 'committed', 'poison'] },
   operations: {
     publish: { extras: (input) => ({ text: padded(String(input)) }) },
     take: { isOptional: true, returns: takenEvent },

@@ -16,7 +16,7 @@ import { longestContractText } from '#harness/core/measure/stub-traffic';
 import type { History, Operation } from '#harness/core/model/types';
 import { abstained, type Checker, invalid, measured, unknown, type Verdict, valid } from '#harness/core/model/verdict';
 import { groupBy } from '#harness/core/util/groups';
-import { runningMax } from '../../lib/sorted.ts';
+import { runningMax } from '#harness/core/util/sorted';
 import { asOperations, summarizing } from '../parts/anomalies.ts';
 import type { Given } from '../parts/definition.ts';
 import { requestsTo } from '../parts/dependency/dependency.ts';

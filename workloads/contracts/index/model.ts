@@ -13,7 +13,7 @@ import { formatCount, formatDuration } from '#harness/core/measure/format';
 import type { History, Nanos, Operation } from '#harness/core/model/types';
 import { abstained, type Checker, invalid, valid } from '#harness/core/model/verdict';
 import { groupsOf } from '#harness/core/util/groups';
-import { countWhile, runningMax } from '../../lib/sorted.ts';
+import { countWhile, runningMax } from '#harness/core/util/sorted';
 import type { Candidate, Given } from '../parts/definition.ts';
 import { endOf, injected, isOk } from '../parts/history.ts';
 import { hasSucceeded } from '../parts/hooks.ts';

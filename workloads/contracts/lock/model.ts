@@ -14,7 +14,7 @@ import { formatCount, formatLongDuration } from '#harness/core/measure/format';
 import type { History, Operation } from '#harness/core/model/types';
 import { type Anomaly, abstained, type Checker, invalid, valid } from '#harness/core/model/verdict';
 import { groupsOf } from '#harness/core/util/groups';
-import { countWhile, largestSoFar } from '../../lib/sorted.ts';
+import { countWhile, largestSoFar } from '#harness/core/util/sorted';
 import type { Given } from '../parts/definition.ts';
 import { endOf, successesOf } from '../parts/history.ts';
 import { leaseOf, type Promises } from './options.ts';

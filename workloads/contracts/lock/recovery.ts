@@ -7,7 +7,7 @@ import { milliseconds, seconds } from '#harness/core/model/define';
 import type { RecoveryControls } from '#harness/core/model/steps';
 import type { History, Invocation, Nanos, Operation } from '#harness/core/model/types';
 import { groupsOf } from '#harness/core/util/groups';
-import { maxOf, runningMax } from '../../lib/sorted.ts';
+import { maxOf, runningMax } from '#harness/core/util/sorted';
 import type { Given } from '../parts/definition.ts';
 import { endOf, errorOf, injected, isOk } from '../parts/history.ts';
 import { never } from '../parts/intervals.ts';

@@ -1,7 +1,7 @@
 import { milliseconds } from '#harness/core/model/define';
 import type { StepControls } from '#harness/core/model/steps';
 import type { NodeId, Operation } from '#harness/core/model/types';
-import { maxOf } from '../../lib/sorted.ts';
+import { maxOf } from '#harness/core/util/sorted';
 import { calledIn } from '../../lib/timeline.ts';
 import { turnsOn } from '../../search/draws.ts';
 import { type FaultChoice, onEach, survivedCrashes } from '../../search/faults.ts';

@@ -12,7 +12,7 @@
 import { crashesUnder } from '#checkers/availability/crashes';
 import type { Fault, History, Nanos, NodeId } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
-import { runningMax } from '../../lib/sorted.ts';
+import { runningMax } from '#harness/core/util/sorted';
 import type { Given } from '../parts/definition.ts';
 import { endOf, injected, isOk } from '../parts/history.ts';
 import { damagedMinority } from '../parts/minority.ts';

@@ -54,6 +54,7 @@ export const partitioning = (options: WithProgram<PartitioningOptions>): Contrac
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'partitioning',
   promises,
+  costs: { probes: ['owner'] },
   operations: {
     ...rowOperations,
     owner: { isRead: true, returns: z.string().describe('the name of a node') },

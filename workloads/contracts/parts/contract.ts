@@ -18,7 +18,7 @@ import type { ContractDefinition, FunctionRule, Given, PatternDefinition, Plan }
 import { functionNameOf } from './definition.ts';
 import { moduleNeedsOf, optionsOfModule } from './modules/functions.ts';
 import { clientsOf, type UserFunction } from './perform.ts';
-import { duration, hashesOf, readPromises } from './promises.ts';
+import { asWritten, duration, hashesOf, readPromises } from './promises.ts';
 import { functionsOfProgram, type ProgramFunction } from './sessions/program.ts';
 import { type InSession, sessionFunctions, sessionsOf } from './sessions/sessions.ts';
 
@@ -76,7 +76,8 @@ export function contractOf<Promises extends Readonly<Record<string, unknown>>>(
         throw mistake(`\`tolerates\` has no effect on ${owner}, which gets no rounds of faults.`, 'Remove it.');
       const hasOwnTimeout = (httpOptions.timeoutMs ?? service.http?.timeoutMs) !== undefined;
       const simulatedWait = hasOwnTimeout ? 0 : (definition.simulatedWait?.(service) ?? 0);
-      return testsOf(definition, given, clientsOf(functions, inSession, settings, hookTimeout, simulatedWait));
+      const clientFor = clientsOf(functions, inSession, settings, hookTimeout, simulatedWait);
+      return testsOf(definition, given, clientFor, asWritten(options, Object.keys(definition.promises.shape)));
     },
   };
 }
@@ -150,6 +151,7 @@ function testsOf<Promises extends object>(
   definition: ContractDefinition<Promises>,
   given: Given<Promises>,
   clientFor: (adapt: Plan['adapt']) => ClientFactory,
+  promises: Readonly<Record<string, unknown>>,
 ): ContractTests {
   const { mechanism, patterns } = definition;
   const { service } = given;
@@ -183,7 +185,11 @@ function testsOf<Promises extends object>(
         const realTimeNeed = needs.find(({ isMet }) => !isMet(given))?.text;
         return { name, about, scenario: scenarioOf(definition, given, planned, register(name, planned), realTimeNeed) };
       });
-    return { ...common, controls, contract: { mechanism, symptoms: pattern.symptoms, skipped, promiseHashes } };
+    return {
+      ...common,
+      controls,
+      contract: { mechanism, symptoms: pattern.symptoms, skipped, promiseHashes, promises },
+    };
   };
   const tests = { patterns: patterns.map(patternOf), workloads, clients };
   const plan = definition.store?.(given);

@@ -1,6 +1,7 @@
 /** How a contract is written. The tests, the reference page and the skeleton of `pitchpole new` all come from this one value. */
 
 import type { z } from 'zod';
+import type { CostView } from '#harness/core/costs/model';
 import type { RecoveryControls, StepControls } from '#harness/core/model/steps';
 import type { Connection, DocumentCard, Scenario, Workload } from '#harness/core/model/target';
 import type { Completion, Fault, History, Invocation, Json, Nanos, NodeId, Operation } from '#harness/core/model/types';
@@ -34,6 +35,11 @@ export interface ContractDefinition<Promises> {
   model(given: Given<Promises>): readonly Checker[];
   /** The promises that the service may keep without making them. Those of a `limit` with `isReached` need no entry. */
   candidates?(given: Given<Promises>, history: History): readonly Candidate[];
+  /** How the table of costs differs from the default, in which each operation is a client's read or write. */
+  readonly costs?: Omit<CostView, 'accessOf'> & {
+    /** The operations that only the test would send. */
+    readonly probes?: readonly string[];
+  };
   /** See `Steps.recover`. */
   recover(controls: RecoveryControls, given: Given<Promises>): Promise<void>;
   /** See `Steps.mayRefuse`. Default: `refusingNodes`. */

@@ -13,7 +13,7 @@ import {
 } from '#harness/core/model/steps';
 import type { Completion, History, Nanos, NodeId } from '#harness/core/model/types';
 import { groupBy } from '#harness/core/util/groups';
-import { countWhile } from '../../lib/sorted.ts';
+import { countWhile } from '#harness/core/util/sorted';
 import type { RandomHook } from '../../search/background.ts';
 import type { Given } from './definition.ts';
 import { type Injected, injected } from './history.ts';

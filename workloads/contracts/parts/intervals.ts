@@ -2,7 +2,7 @@
 
 import type { Interval } from '#harness/core/measure/phases';
 import type { Fault, Nanos, Operation } from '#harness/core/model/types';
-import { countWhile, runningMax } from '../../lib/sorted.ts';
+import { countWhile, runningMax } from '#harness/core/util/sorted';
 import { endOf } from './history.ts';
 
 export const never = Number.POSITIVE_INFINITY;

@@ -2,7 +2,7 @@
 
 import { precedes } from '#harness/core/history/precedes';
 import type { History, Json, Nanos, Operation } from '#harness/core/model/types';
-import { countWhile } from '../../lib/sorted.ts';
+import { countWhile } from '#harness/core/util/sorted';
 import { endOf, isOk } from './history.ts';
 import { writesByKey } from './rows/reads.ts';
 

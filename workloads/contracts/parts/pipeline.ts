@@ -6,7 +6,7 @@ import { seconds } from '#harness/core/model/define';
 import type { Find, InjectedFault, RecoveryControls, StepControls } from '#harness/core/model/steps';
 import type { Fault, History, Nanos, NodeId, Operation } from '#harness/core/model/types';
 import { preferring } from '#harness/core/util/preferring';
-import { countWhile, runningMax } from '../../lib/sorted.ts';
+import { countWhile, runningMax } from '#harness/core/util/sorted';
 import type { FaultChoice } from '../../search/faults.ts';
 import { onEach, survivedCrashes } from '../../search/faults.ts';
 import { hasStatus } from './completions.ts';

@@ -88,3 +88,11 @@ export const durationOrNone = z
   .describe("'none', or a duration with a unit, such as '2s'");
 
 export const nodeNames = z.array(z.string()).min(1).describe("a list of nodes or services, such as ['worker']");
+
+/** The options with these names that the user has given, for a report. */
+export const asWritten = (options: object, names: readonly string[]): Readonly<Record<string, unknown>> =>
+  Object.fromEntries(
+    Object.entries(options).filter(
+      ([name, value]) => names.includes(name) && value !== undefined && typeof value !== 'function',
+    ),
+  );

@@ -51,6 +51,7 @@ const missed = ['stale-read', 'lost-write', 'nonlinearizable', 'no-quorum'];
 export const definition: ContractDefinition<Promises> = {
   mechanism: 'quorum',
   promises,
+  costs: { probes: ['readCopy'] },
   operations: {
     write: {},
     read: versionedRead,

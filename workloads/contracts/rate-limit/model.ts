@@ -12,7 +12,7 @@ import { isRejected } from '#checkers/traffic/admission';
 import { formatCount } from '#harness/core/measure/format';
 import type { History, Nanos, NodeId } from '#harness/core/model/types';
 import { type Anomaly, abstained, type Checker, invalid, valid } from '#harness/core/model/verdict';
-import { maxOf } from '../../lib/sorted.ts';
+import { maxOf } from '#harness/core/util/sorted';
 import type { Given } from '../parts/definition.ts';
 import { explainedByStall, noiseOf, timerNoiseOf } from '../parts/time/busy-host.ts';
 import type { Promises } from './options.ts';

@@ -4,7 +4,7 @@ import { isRejected } from '#checkers/traffic/admission';
 import type { RecoveryControls } from '#harness/core/model/steps';
 import type { History, Invocation, Nanos } from '#harness/core/model/types';
 import { groupBy, groupsOf } from '#harness/core/util/groups';
-import { maxOf } from '../../lib/sorted.ts';
+import { maxOf } from '#harness/core/util/sorted';
 import type { Given } from '../parts/definition.ts';
 import { transitMargin } from '../parts/limits.ts';
 import type { Promises } from './options.ts';

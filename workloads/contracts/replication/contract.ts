@@ -18,6 +18,7 @@ import { generated } from './generated.ts';
 import { model } from './model.ts';
 import { groupsIn, mayDisturbPrimary, membersOf, type Promises, promises, type ReplicationOptions } from './options.ts';
 import { recover } from './recovery.ts';
+import { firstClaimsOf } from './rules/primaries.ts';
 import {
   lastCandidateBehind,
   needsFailover,
@@ -66,6 +67,12 @@ export const definition: ContractDefinition<Promises> = {
   timeout: () => seconds(2),
   validate,
   model,
+  costs: {
+    probes: ['isPrimary', 'readCopy', 'writeElsewhere'],
+    remedies: ['promote', 'rejoin'],
+    isRouted: true,
+    primariesIn: (history) => firstClaimsOf(history).map(({ calledAt, node }) => ({ at: calledAt, node })),
+  },
   recover,
   patterns: [
     { ...cards.lagSpike, symptoms: ['stale-read', 'not-converged'], scenarios: [replicaCutOff] },

@@ -14,7 +14,7 @@ import { milliseconds } from '#harness/core/model/define';
 import type { History } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { itemAt } from '#harness/core/util/asserted';
-import { maxOf } from '../../lib/sorted.ts';
+import { maxOf } from '#harness/core/util/sorted';
 import type { Candidate, Given } from '../parts/definition.ts';
 import { countBefore, type Dependency, nameOf, requestsTo } from '../parts/dependency/dependency.ts';
 import {

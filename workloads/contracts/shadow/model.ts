@@ -15,7 +15,7 @@ import { seconds } from '#harness/core/model/define';
 import type { Fault, History, Operation } from '#harness/core/model/types';
 import { abstained, type Checker, invalid, measured, unknown, type Verdict, valid } from '#harness/core/model/verdict';
 import { groupBy, groupsOf } from '#harness/core/util/groups';
-import { maxOf } from '../../lib/sorted.ts';
+import { maxOf } from '#harness/core/util/sorted';
 import { isRateLimited } from '../parts/completions.ts';
 import type { Given } from '../parts/definition.ts';
 import {

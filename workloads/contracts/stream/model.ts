@@ -11,7 +11,7 @@
 import { formatCount, formatDuration } from '#harness/core/measure/format';
 import type { Nanos, Operation } from '#harness/core/model/types';
 import { abstained, type Checker, invalid, measured, unknown, valid } from '#harness/core/model/verdict';
-import { maxOf } from '../../lib/sorted.ts';
+import { maxOf } from '#harness/core/util/sorted';
 import { summarizing } from '../parts/anomalies.ts';
 import type { Given } from '../parts/definition.ts';
 import { successesOf } from '../parts/history.ts';

@@ -13,9 +13,10 @@ import { operationLine, Steps } from '../proof/counterexample.ts';
 import { Cycle } from '../proof/cycle.ts';
 import { commandLine } from './command.ts';
 import { Coverage } from './coverage.ts';
+import { Promises } from './promises.ts';
 import { Viewer } from './viewer.ts';
 
-export function SearchView({ page }: { page: SearchPage }): VNode {
+export function SearchView({ page, costs }: { page: SearchPage; costs: unknown }): VNode {
   const { status, summary, cases, gaps, coverage } = page;
   const only = summary === undefined ? cases[0] : undefined;
   const failures = cases.filter(({ anomaly }) => anomaly !== undefined);
@@ -37,7 +38,9 @@ export function SearchView({ page }: { page: SearchPage }): VNode {
       html`<section><h2>Without a verdict</h2>${undecided.map(fold)}
         ${unlisted > 0 && html`<p class="quiet">And ${counted(unlisted, 'more run')}.</p>`}</section>`
     }
+    ${failures.length === 0 && html`<${Promises} promises=${page.promises} />`}
     ${gaps.length > 0 && html`<section class="gaps"><h2>Not tested</h2><ul>${gaps.map((gap) => html`<li>${withCode(gap)}</li>`)}</ul></section>`}
+    ${costs}
     ${
       failures.length > 0
         ? html`<details class="part"><summary><h2>${coverage.title}</h2></summary><${Coverage} coverage=${coverage} /></details>`
@@ -57,8 +60,9 @@ function foldedCase(one: Case, position: number, isOpen: boolean): VNode {
     ${originOf(one)}${detailsOf(one, position)}</details>` as VNode;
 }
 
-const originOf = ({ origin, replay }: Case): unknown =>
-  html`${origin && html`<p class="quiet">${origin}</p>`}${replay && commandLine('Replay', replay)}`;
+const originOf = ({ guarantee, origin, histories, replay }: Case): unknown =>
+  html`${guarantee && html`<p class="guarantee"><b>The guarantee that broke:</b> ${withCode(guarantee)}</p>`}
+    <p class="quiet origin">${origin}${histories.map(([name, file]) => html` <a href=${`./${encodeURI(file)}`}>${name}</a>`)}</p>${replay && commandLine('Replay', replay)}`;
 
 function detailsOf(one: Case, position: number): unknown {
   const { trace, otherRuns, otherAnomalies } = one;

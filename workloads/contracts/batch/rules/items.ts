@@ -3,7 +3,7 @@ import { longestContractText, type StubExchange } from '#harness/core/measure/st
 import { milliseconds, seconds } from '#harness/core/model/define';
 import type { Fault, History, JsonObject, Nanos, Operation } from '#harness/core/model/types';
 import { groupBy } from '#harness/core/util/groups';
-import { runningMin } from '#workloads/lib/sorted';
+import { runningMin } from '#harness/core/util/sorted';
 import { requestsTo, wasTaken } from '../../parts/dependency/dependency.ts';
 import { requestsByKey } from '../../parts/dependency/forwarding.ts';
 import { endOf, isOk } from '../../parts/history.ts';

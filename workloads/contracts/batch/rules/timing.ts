@@ -8,7 +8,7 @@ import { seconds } from '#harness/core/model/define';
 import type { History, Nanos, Operation } from '#harness/core/model/types';
 import { abstained, type Checker, invalid, measured, valid } from '#harness/core/model/verdict';
 import { groupsOf } from '#harness/core/util/groups';
-import { countWhile, maxOf, runningMax, runningMin } from '#workloads/lib/sorted';
+import { countWhile, maxOf, runningMax, runningMin } from '#harness/core/util/sorted';
 import { requestsTo } from '../../parts/dependency/dependency.ts';
 import { closingTime } from '../../parts/dependency/forwarding.ts';
 import { keysOf, withKey } from '../../parts/dependency/keys.ts';

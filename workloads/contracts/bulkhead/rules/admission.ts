@@ -6,7 +6,7 @@ import { milliseconds } from '#harness/core/model/define';
 import type { History, Nanos } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { itemAt } from '#harness/core/util/asserted';
-import { maxOf, runningMax } from '#workloads/lib/sorted';
+import { maxOf, runningMax } from '#harness/core/util/sorted';
 import { requestsTo } from '../../parts/dependency/dependency.ts';
 import {
   burstsOf,

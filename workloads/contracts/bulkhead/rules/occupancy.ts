@@ -1,7 +1,7 @@
 /** Counts how many calls or requests were open at each moment. */
 import type { Interval } from '#harness/core/measure/phases';
 import type { Nanos } from '#harness/core/model/types';
-import { countWhile } from '#workloads/lib/sorted';
+import { countWhile } from '#harness/core/util/sorted';
 import { type GuardedCall, mostCited, positionAt } from '../../parts/guarded/calls.ts';
 import { indicesOf } from '../../parts/history.ts';
 

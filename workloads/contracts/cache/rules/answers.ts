@@ -7,7 +7,7 @@ import { hasErrorKind } from '#harness/core/measure/outcomes';
 import { wasServed } from '#harness/core/measure/stub-traffic';
 import type { History, NodeId, Operation } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
-import { largestSoFar, lastWhile } from '#workloads/lib/sorted';
+import { largestSoFar, lastWhile } from '#harness/core/util/sorted';
 import { endOf, indicesOf, isOk, successesOf } from '../../parts/history.ts';
 import { never, spanOf } from '../../parts/intervals.ts';
 import { noiseOf } from '../../parts/limits.ts';

@@ -3,7 +3,7 @@
 import { wasServed } from '#harness/core/measure/stub-traffic';
 import type { History, Nanos, NodeId, Operation } from '#harness/core/model/types';
 import { groupBy } from '#harness/core/util/groups';
-import { lastWhile } from '#workloads/lib/sorted';
+import { lastWhile } from '#harness/core/util/sorted';
 import type { Given } from '../../parts/definition.ts';
 import { endOf, isOk } from '../../parts/history.ts';
 import { never, overlapCounter, spanOf } from '../../parts/intervals.ts';

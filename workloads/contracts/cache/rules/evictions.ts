@@ -7,7 +7,7 @@ import type { Interval } from '#harness/core/measure/phases';
 import { wasServed } from '#harness/core/measure/stub-traffic';
 import type { History, Nanos, Operation } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
-import { runningMax } from '#workloads/lib/sorted';
+import { runningMax } from '#harness/core/util/sorted';
 import { countBefore, requestsDuring } from '../../parts/dependency/dependency.ts';
 import { endOf, indicesOf, isOk } from '../../parts/history.ts';
 import { never, overlapCounter } from '../../parts/intervals.ts';

@@ -5,7 +5,7 @@ import { breaches } from '#checkers/lib/breaches';
 import { formatLongDuration } from '#harness/core/measure/format';
 import type { History, Nanos, Operation } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
-import { lastWhile } from '#workloads/lib/sorted';
+import { lastWhile } from '#harness/core/util/sorted';
 import type { Given } from '../../parts/definition.ts';
 import { endOf, indicesOf, isOk } from '../../parts/history.ts';
 import { spanOf, timeOf } from '../../parts/intervals.ts';

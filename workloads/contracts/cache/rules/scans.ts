@@ -4,7 +4,7 @@ import { precedes } from '#harness/core/history/precedes';
 import type { History, Operation } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { groupsOf } from '#harness/core/util/groups';
-import { countWhile } from '#workloads/lib/sorted';
+import { countWhile } from '#harness/core/util/sorted';
 import { requestsDuring } from '../../parts/dependency/dependency.ts';
 import { requestsByKey } from '../../parts/dependency/forwarding.ts';
 import { endOf, successesOf } from '../../parts/history.ts';

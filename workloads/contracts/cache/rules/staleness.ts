@@ -8,7 +8,7 @@ import { milliseconds } from '#harness/core/model/define';
 import type { History, Nanos, Operation } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { groupBy } from '#harness/core/util/groups';
-import { firstAfter, lastWhile, runningMax } from '#workloads/lib/sorted';
+import { firstAfter, lastWhile, runningMax } from '#harness/core/util/sorted';
 import { isRateLimited } from '../../parts/completions.ts';
 import { countBefore } from '../../parts/dependency/dependency.ts';
 import { isServerError } from '../../parts/dependency/statuses.ts';

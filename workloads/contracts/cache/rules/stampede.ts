@@ -4,7 +4,7 @@ import { milliseconds, seconds } from '#harness/core/model/define';
 import type { Nanos } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { groupsOf } from '#harness/core/util/groups';
-import { countWhile, firstAfter, largestSoFar } from '#workloads/lib/sorted';
+import { countWhile, firstAfter, largestSoFar } from '#harness/core/util/sorted';
 import { keysOf } from '../../parts/dependency/keys.ts';
 import { endOf, indicesOf } from '../../parts/history.ts';
 import type { Measurement } from '../../parts/limits.ts';

@@ -7,7 +7,7 @@ import { milliseconds } from '#harness/core/model/define';
 import type { History, Nanos, Operation } from '#harness/core/model/types';
 import { groupBy } from '#harness/core/util/groups';
 import { memoized } from '#harness/core/util/memoized';
-import { countWhile, firstAfter, largestSoFar } from '#workloads/lib/sorted';
+import { countWhile, firstAfter, largestSoFar } from '#harness/core/util/sorted';
 import type { Dependency } from '../../parts/dependency/dependency.ts';
 import { requestsTo } from '../../parts/dependency/dependency.ts';
 import { requestsByKey } from '../../parts/dependency/forwarding.ts';

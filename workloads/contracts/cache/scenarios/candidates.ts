@@ -2,7 +2,7 @@
 
 import { seconds } from '#harness/core/model/define';
 import type { History, Nanos } from '#harness/core/model/types';
-import { firstAfter } from '#workloads/lib/sorted';
+import { firstAfter } from '#harness/core/util/sorted';
 import type { Candidate, Given } from '../../parts/definition.ts';
 import { transitMargin } from '../../parts/limits.ts';
 import { durationText } from '../../parts/unpromised.ts';

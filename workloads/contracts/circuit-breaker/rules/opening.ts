@@ -4,7 +4,7 @@ import type { Interval } from '#harness/core/measure/phases';
 import type { History, Nanos } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { itemAt } from '#harness/core/util/asserted';
-import { countWhile } from '#workloads/lib/sorted';
+import { countWhile } from '#harness/core/util/sorted';
 import { nameOf } from '../../parts/dependency/dependency.ts';
 import { mostCited, usualTime } from '../../parts/guarded/calls.ts';
 import { narrowerListHint, successesToClose } from '../../parts/guarded/scenario.ts';

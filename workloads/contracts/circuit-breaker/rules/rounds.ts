@@ -6,7 +6,7 @@ import { milliseconds } from '#harness/core/model/define';
 import type { History, Nanos } from '#harness/core/model/types';
 import { itemAt } from '#harness/core/util/asserted';
 import { assert } from '#harness/core/util/errors';
-import { maxOf } from '#workloads/lib/sorted';
+import { maxOf } from '#harness/core/util/sorted';
 import { isClientError } from '../../parts/dependency/statuses.ts';
 import {
   callsOf,

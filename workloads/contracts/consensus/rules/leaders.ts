@@ -4,7 +4,7 @@ import { formatDuration } from '#harness/core/measure/format';
 import type { Interval } from '#harness/core/measure/phases';
 import type { Fault, History, NodeId } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
-import { countWhile } from '#workloads/lib/sorted';
+import { countWhile } from '#harness/core/util/sorted';
 import { calledIn, leaderAt } from '#workloads/lib/timeline';
 import type { Given } from '../../parts/definition.ts';
 import { injected, isOk } from '../../parts/history.ts';

@@ -7,7 +7,7 @@ import { formatDuration } from '#harness/core/measure/format';
 import type { History, Observation, Operation } from '#harness/core/model/types';
 import { type Anomaly, abstained, type Checker, invalid, valid } from '#harness/core/model/verdict';
 import { groupsOf } from '#harness/core/util/groups';
-import { maxOf } from '#workloads/lib/sorted';
+import { maxOf } from '#harness/core/util/sorted';
 import { isOk } from '../../parts/history.ts';
 import { toleratedDamage } from '../../parts/minority.ts';
 import type { Promises } from '../options.ts';

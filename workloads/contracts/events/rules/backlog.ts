@@ -1,7 +1,7 @@
 /** Finds the events that `take` has not yet returned from a replicated queue, and decides when they are lost rather than late. */
 import { injectedFaults } from '#harness/core/measure/phases';
 import type { History, Nanos, Operation } from '#harness/core/model/types';
-import { maxOf } from '#workloads/lib/sorted';
+import { maxOf } from '#harness/core/util/sorted';
 import { endOf, isOk, successesOf } from '../../parts/history.ts';
 import { never } from '../../parts/intervals.ts';
 import { whyStopped } from '../../parts/pipeline.ts';

@@ -3,7 +3,7 @@
 import { hookFault } from '#harness/core/model/steps';
 import type { History, Json, Nanos, Operation } from '#harness/core/model/types';
 import { memoized } from '#harness/core/util/memoized';
-import { maxOf } from '#workloads/lib/sorted';
+import { maxOf } from '#harness/core/util/sorted';
 import type { Given } from '../../parts/definition.ts';
 import { requestsTo, wasHeld, wasTaken } from '../../parts/dependency/dependency.ts';
 import { namesIn } from '../../parts/dependency/keys.ts';

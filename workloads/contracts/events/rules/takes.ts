@@ -5,7 +5,7 @@ import { counted, formatCount, formatDuration } from '#harness/core/measure/form
 import type { History, Json, Operation } from '#harness/core/model/types';
 import { type Anomaly, abstained, type Checker, invalid, measured, unknown, valid } from '#harness/core/model/verdict';
 import { groupsOf } from '#harness/core/util/groups';
-import { countWhile, largestSoFar } from '#workloads/lib/sorted';
+import { countWhile, largestSoFar } from '#harness/core/util/sorted';
 import { endOf, isOk, successesOf } from '../../parts/history.ts';
 import { whyStopped } from '../../parts/pipeline.ts';
 import type { Promises } from '../options.ts';

@@ -4,7 +4,7 @@ import { milliseconds, seconds } from '#harness/core/model/define';
 import type { RecoveryControls, StepControls } from '#harness/core/model/steps';
 import type { Json, NodeId, Operation } from '#harness/core/model/types';
 import { Refusal } from '#harness/core/util/errors';
-import { maxOf } from '#workloads/lib/sorted';
+import { maxOf } from '#harness/core/util/sorted';
 import type { Given, Need, ScenarioDefinition } from '../../parts/definition.ts';
 import { nameOf, requestsTo } from '../../parts/dependency/dependency.ts';
 import { countUpTo, createNames, withKey } from '../../parts/dependency/keys.ts';

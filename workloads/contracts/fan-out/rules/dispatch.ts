@@ -8,7 +8,7 @@ import { milliseconds } from '#harness/core/model/define';
 import type { History, Nanos, Operation } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { assert } from '#harness/core/util/errors';
-import { ascending, maxOf } from '#workloads/lib/sorted';
+import { ascending, maxOf } from '#harness/core/util/sorted';
 import { countBefore, requestsTo } from '../../parts/dependency/dependency.ts';
 import { mostOpen, shownBy } from '../../parts/dependency/forwarding.ts';
 import { keysOf } from '../../parts/dependency/keys.ts';

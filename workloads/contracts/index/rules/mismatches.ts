@@ -4,7 +4,7 @@ import { seconds } from '#harness/core/model/define';
 import type { History, Invocation, Json, Nanos, Operation } from '#harness/core/model/types';
 import { groupBy } from '#harness/core/util/groups';
 import { memoized } from '#harness/core/util/memoized';
-import { countWhile, runningMax } from '#workloads/lib/sorted';
+import { countWhile, runningMax } from '#harness/core/util/sorted';
 import { endOf, isOk, successesOf } from '../../parts/history.ts';
 import { replacedAt, type Version, versionsIn } from '../../parts/latest-write.ts';
 import type { Range } from '../options.ts';

@@ -9,7 +9,7 @@ import { milliseconds } from '#harness/core/model/define';
 import type { History, Nanos, Operation } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { groupBy, groupsOf } from '#harness/core/util/groups';
-import { countWhile, firstAfter, largestSoFar } from '#workloads/lib/sorted';
+import { countWhile, firstAfter, largestSoFar } from '#harness/core/util/sorted';
 import { hasStatus, isConflict, isRateLimited, statusOf, wasDeclined } from '../../parts/completions.ts';
 import { endOf, errorOf, isOk, successesOf } from '../../parts/history.ts';
 import { latestEnd, never, overlapCounter, spanOf, timeOf } from '../../parts/intervals.ts';

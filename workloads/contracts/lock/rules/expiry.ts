@@ -5,7 +5,7 @@ import { formatLongDuration } from '#harness/core/measure/format';
 import type { History, Nanos, Operation } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { groupBy, groupsOf } from '#harness/core/util/groups';
-import { firstAfter, lastWhile } from '#workloads/lib/sorted';
+import { firstAfter, lastWhile } from '#harness/core/util/sorted';
 import { endOf } from '../../parts/history.ts';
 import { limit, type Measurement } from '../../parts/limits.ts';
 import type { Promises } from '../options.ts';

@@ -6,7 +6,7 @@ import type { Interval } from '#harness/core/measure/phases';
 import { milliseconds } from '#harness/core/model/define';
 import type { History, Nanos, Operation } from '#harness/core/model/types';
 import { groupBy, groupsOf } from '#harness/core/util/groups';
-import { firstAfter, largestSoFar } from '#workloads/lib/sorted';
+import { firstAfter, largestSoFar } from '#harness/core/util/sorted';
 import { endOf, injected, isOk } from '../../parts/history.ts';
 import { never } from '../../parts/intervals.ts';
 import { remembered } from '../../parts/remembered.ts';

@@ -7,7 +7,7 @@
  *    1,100 ms  acquire k for c  → granted
  */
 import type { Nanos, Operation } from '#harness/core/model/types';
-import { countWhile } from '#workloads/lib/sorted';
+import { countWhile } from '#harness/core/util/sorted';
 import { never, timeOf } from '../../parts/intervals.ts';
 import { transitMargin } from '../../parts/limits.ts';
 import { leaseOf, type Promises } from '../options.ts';

@@ -7,7 +7,7 @@ import { milliseconds } from '#harness/core/model/define';
 import type { History, Nanos, Operation } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { groupBy, groupsOf } from '#harness/core/util/groups';
-import { countWhile, largestSoFar, lastWhile } from '#workloads/lib/sorted';
+import { countWhile, largestSoFar, lastWhile } from '#harness/core/util/sorted';
 import { endOf } from '../../parts/history.ts';
 import { latestEnd, spanOf, timeOf } from '../../parts/intervals.ts';
 import { limit, noiseOf, transitMargin } from '../../parts/limits.ts';

@@ -10,7 +10,7 @@ import { precedes } from '#harness/core/history/precedes';
 import type { History } from '#harness/core/model/types';
 import type { Anomaly } from '#harness/core/model/verdict';
 import { groupBy } from '#harness/core/util/groups';
-import { firstAfter } from '#workloads/lib/sorted';
+import { firstAfter } from '#harness/core/util/sorted';
 import { endOf, indicesOf } from '../../parts/history.ts';
 import { byLock, type Hold, holderOf, identityOf, isGrant, mayHaveRenewed } from './holds.ts';
 

@@ -1,7 +1,7 @@
 /** Situations in which an owner renews its lease, or asks whether it still has it. */
 
 import type { Operation } from '#harness/core/model/types';
-import { maxOf } from '#workloads/lib/sorted';
+import { maxOf } from '#harness/core/util/sorted';
 import { needsOperation } from '../../parts/definition.ts';
 import { isOk } from '../../parts/history.ts';
 import { transitMargin } from '../../parts/limits.ts';

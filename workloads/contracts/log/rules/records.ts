@@ -4,7 +4,7 @@ import { precedes } from '#harness/core/history/precedes';
 import { seconds } from '#harness/core/model/define';
 import { hookFault } from '#harness/core/model/steps';
 import type { History, Json, Nanos, Operation } from '#harness/core/model/types';
-import { countWhile, maxOf, runningMax } from '#workloads/lib/sorted';
+import { countWhile, maxOf, runningMax } from '#harness/core/util/sorted';
 import { endOf, injected, isOk, successesOf } from '../../parts/history.ts';
 import type { Promises } from '../options.ts';
 

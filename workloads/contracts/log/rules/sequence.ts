@@ -7,7 +7,7 @@ import type { History, Json, Operation } from '#harness/core/model/types';
 import { type Anomaly, abstained, type Checker, invalid, valid } from '#harness/core/model/verdict';
 import { itemAt } from '#harness/core/util/asserted';
 import { groupBy } from '#harness/core/util/groups';
-import { countWhile, runningMax } from '#workloads/lib/sorted';
+import { countWhile, runningMax } from '#harness/core/util/sorted';
 import { endOf, type Injected, injected, isOk } from '../../parts/history.ts';
 import { toleratedDamage, withoutToleratedDamage } from '../../parts/minority.ts';
 import type { Promises } from '../options.ts';

@@ -4,7 +4,7 @@ import { damagedNodes } from '#harness/core/measure/deaths';
 import { milliseconds, seconds } from '#harness/core/model/define';
 import type { RecoveryControls } from '#harness/core/model/steps';
 import type { Invocation, Operation } from '#harness/core/model/types';
-import { maxOf } from '#workloads/lib/sorted';
+import { maxOf } from '#harness/core/util/sorted';
 import type { Given } from '../../parts/definition.ts';
 import { withoutToleratedDamage } from '../../parts/minority.ts';
 import { hasWorked } from '../../parts/restarts.ts';

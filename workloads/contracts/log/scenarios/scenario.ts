@@ -3,7 +3,7 @@ import { milliseconds, seconds } from '#harness/core/model/define';
 import type { StepControls } from '#harness/core/model/steps';
 import type { Json, JsonObject, NodeId, Operation } from '#harness/core/model/types';
 import { Refusal } from '#harness/core/util/errors';
-import { maxOf } from '#workloads/lib/sorted';
+import { maxOf } from '#harness/core/util/sorted';
 import { hasStatus } from '../../parts/completions.ts';
 import type { Call, Given, ScenarioDefinition } from '../../parts/definition.ts';
 import { isOk } from '../../parts/history.ts';

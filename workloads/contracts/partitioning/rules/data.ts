@@ -4,7 +4,7 @@ import { breaches } from '#checkers/lib/breaches';
 import type { History, Nanos, NodeId, Operation } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { groupBy } from '#harness/core/util/groups';
-import { countWhile } from '#workloads/lib/sorted';
+import { countWhile } from '#harness/core/util/sorted';
 import { endOf, successesOf } from '../../parts/history.ts';
 import { countingLostKeys } from '../../parts/rows/losses.ts';
 import { lossesIn } from '../../parts/rows/lost-writes.ts';

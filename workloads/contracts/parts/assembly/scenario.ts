@@ -1,8 +1,10 @@
 /** Turns the plan of a scenario into a test: its steps, the contract's model, and the recovery at its end. */
 
+import type { CostView } from '#harness/core/costs/model';
 import { damagedNodes } from '#harness/core/measure/deaths';
 import { situationWith } from '#harness/core/measure/situation';
 import { milliseconds, seconds } from '#harness/core/model/define';
+import { onlyReads } from '#harness/core/model/effects';
 import type { RecoveryControls } from '#harness/core/model/steps';
 import type { Scenario } from '#harness/core/model/target';
 import type { History, NodeId } from '#harness/core/model/types';
@@ -69,6 +71,7 @@ export function scenarioOf<Promises extends object>(
     duration: Math.ceil(plan.duration),
     workload,
     faults: [],
+    costs: !isLibrary && costViewOf(definition),
     steps: {
       nemeses,
       run: steps,
@@ -91,6 +94,19 @@ export function scenarioOf<Promises extends object>(
       ...own.checkers,
     ],
     acceptedCrashes: own.acceptedCrashes ?? [],
+  };
+}
+
+function costViewOf<Promises>({ operations, costs = {} }: ContractDefinition<Promises>): CostView {
+  const { probes = [], ...view } = costs;
+  return {
+    ...view,
+    accessOf(operation) {
+      const rule = operations[operation.action];
+      if (rule?.isStream || probes.includes(operation.action)) return undefined;
+      // A scenario may have actions of its own, which it turns into the user's operations.
+      return (rule === undefined ? onlyReads({}, operation) : rule.isRead) ? 'read' : 'write';
+    },
   };
 }
 

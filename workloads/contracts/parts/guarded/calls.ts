@@ -4,7 +4,7 @@ import { type StubExchange, wasServed } from '#harness/core/measure/stub-traffic
 import { milliseconds } from '#harness/core/model/define';
 import type { History, Nanos, Operation } from '#harness/core/model/types';
 import { groupBy } from '#harness/core/util/groups';
-import { countWhile } from '#workloads/lib/sorted';
+import { countWhile } from '#harness/core/util/sorted';
 import { statusOf } from '../completions.ts';
 import { type Dependency, requestsDuring, requestsTo } from '../dependency/dependency.ts';
 import { keysOf, namesIn } from '../dependency/keys.ts';

@@ -2,7 +2,7 @@
 import { type Draft, fail, ok } from '#checkers/lib/history.fixture';
 import type { JsonObject, NodeEvent } from '#harness/core/model/types';
 import type { Random } from '#harness/core/util/random';
-import { countWhile } from '#workloads/lib/sorted';
+import { countWhile } from '#harness/core/util/sorted';
 import { createNames } from '../dependency/keys.ts';
 import { delayOf, type Parts, request, stubFault } from './model.fixture.ts';
 

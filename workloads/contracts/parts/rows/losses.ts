@@ -3,8 +3,8 @@ import { remarked } from '#checkers/lib/losses';
 import { counted, formatCount } from '#harness/core/measure/format';
 import type { Anomaly, Checker } from '#harness/core/model/verdict';
 import { successesOf } from '../history.ts';
-import { asWrite, type Loss, lossesIn } from './lost-writes.ts';
-import { describeMiss, lastReadsOf } from './reads.ts';
+import { allReadsOf, asWrite, eachLostWrite, type Loss, lossesIn } from './lost-writes.ts';
+import { describeMiss, lastReadsOf, missesOf } from './reads.ts';
 
 export const countingLostKeys = (checker: Checker): Checker => ({
   ...checker,
@@ -28,6 +28,10 @@ const maxReported = 20;
  */
 export const namingLosses = (checker: Checker, action = 'read'): Checker => ({
   ...checker,
+  misses(history, { valid }) {
+    if (valid !== 'invalid') return {};
+    return { lost: eachLostWrite(lossesIn(history)), stale: missesOf(allReadsOf(history)) };
+  },
   check(history) {
     const verdict = countingLostKeys(checker).check(history);
     if (verdict.valid !== 'invalid') return verdict;

@@ -5,7 +5,7 @@ import type { StepControls } from '#harness/core/model/steps';
 import type { History, Operation } from '#harness/core/model/types';
 import { lastItem } from '#harness/core/util/asserted';
 import { groupBy, groupsOf } from '#harness/core/util/groups';
-import { countWhile } from '#workloads/lib/sorted';
+import { countWhile } from '#harness/core/util/sorted';
 import { calledIn } from '#workloads/lib/timeline';
 import { compareReplicas } from '#workloads/search/audit';
 import { type Injected, isOk, successesOf } from '../history.ts';
@@ -48,6 +48,10 @@ export function lossesIn(history: History): Loss[] {
     })
     .sort((a, b) => a.read.index - b.read.index);
 }
+
+/** A read that lacks the newest write of a key may lack earlier ones too. */
+export const eachLostWrite = (losses: readonly Loss[]): Loss[] =>
+  losses.flatMap(({ read }) => read.missed.map((write) => ({ write, read })));
 
 /** A replica or a cache that is merely behind gets this long to catch up. */
 const catchUpTime = seconds(5);

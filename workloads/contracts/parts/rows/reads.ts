@@ -1,11 +1,13 @@
 /** Which acknowledged writes a read has missed. Staleness and loss are both measured by that. */
+
 import { breaches } from '#checkers/lib/breaches';
+import type { Miss } from '#harness/core/costs/model';
 import { precedes } from '#harness/core/history/precedes';
 import { formatDuration } from '#harness/core/measure/format';
 import type { History, Json, Nanos, Operation } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { groupBy } from '#harness/core/util/groups';
-import { countWhile } from '#workloads/lib/sorted';
+import { countWhile } from '#harness/core/util/sorted';
 import { isOk, successesOf } from '../history.ts';
 import { limit } from '../limits.ts';
 
@@ -112,8 +114,9 @@ const missedAtEnd = (history: History): Operation[] => lastReadsOf(history).flat
  * @param lostIn gives the writes that count as lost, which has another limit
  * @param readsIn gives the reads to which the limit applies
  */
-export const staleReads = (atMost: Nanos | undefined, lostIn = missedAtEnd, readsIn = readsOf): Checker =>
-  limit({
+export const staleReads = (atMost: Nanos | undefined, lostIn = missedAtEnd, readsIn = readsOf): Checker => ({
+  misses: (history) => ({ stale: missesOf(readsOf(history)) }),
+  ...limit({
     promise: 'maxStaleness',
     atMost,
     unit: 'time',
@@ -135,7 +138,12 @@ export const staleReads = (atMost: Nanos | undefined, lostIn = missedAtEnd, read
         };
       });
     },
-  });
+  }),
+});
+
+/** Each read with the newest write that it has missed. */
+export const missesOf = (reads: readonly Read[]): Miss[] =>
+  reads.flatMap((read) => read.missed.slice(-1).map((write) => ({ write, read })));
 
 /** For a store that promises neither staleness nor loss. */
 export const freshReads = breaches({

@@ -2,7 +2,7 @@
 import type { StubArrival } from '#harness/core/measure/stub-traffic';
 import { stubNotes } from '#harness/core/model/stack/stub';
 import type { Fault, History, Nanos, NodeEvent, Operation } from '#harness/core/model/types';
-import { countWhile } from '#workloads/lib/sorted';
+import { countWhile } from '#harness/core/util/sorted';
 import { namesIn } from '../dependency/keys.ts';
 import { remembered } from '../remembered.ts';
 import { busy, isHostStall, stallReach } from '../time/busy-host.ts';

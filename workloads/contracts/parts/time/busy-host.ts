@@ -11,7 +11,7 @@ import { milliseconds, seconds } from '#harness/core/model/define';
 import { hostStallNote } from '#harness/core/model/steps';
 import type { History, Json, Nanos, NodeEvent } from '#harness/core/model/types';
 import { type Checker, unknown, type Verdict } from '#harness/core/model/verdict';
-import { countWhile, maxOf } from '#workloads/lib/sorted';
+import { countWhile, maxOf } from '#harness/core/util/sorted';
 import { remembered } from '../remembered.ts';
 
 /** The note that records that a process has just resumed, after a pause in a generated sequence. Data: nanoseconds. */

@@ -2,7 +2,7 @@
 import { isOk } from '#harness/core/measure/outcomes';
 import type { Nanos, Operation } from '#harness/core/model/types';
 import { groupBy } from '#harness/core/util/groups';
-import { countWhile, largestSoFar } from '#workloads/lib/sorted';
+import { countWhile, largestSoFar } from '#harness/core/util/sorted';
 import { type Breach, changeText, eventText, watchName } from './breach.ts';
 import { type Evidence, type Fact, idOfChange, idOfEvent, storedBy, type Watch } from './evidence.ts';
 import { highestFactBefore } from './sequence.ts';

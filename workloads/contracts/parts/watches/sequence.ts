@@ -1,5 +1,5 @@
 /** The rules about the events that a watch did receive. */
-import { countWhile, largestSoFar } from '#workloads/lib/sorted';
+import { countWhile, largestSoFar } from '#harness/core/util/sorted';
 import { type Breach, eventText, watchName } from './breach.ts';
 import { type Evidence, type Fact, idOfEvent } from './evidence.ts';
 

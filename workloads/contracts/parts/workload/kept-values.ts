@@ -19,7 +19,7 @@ import { endOf, injected } from '../history.ts';
 import { notesOf } from '../limits.ts';
 import { withoutToleratedDamage } from '../minority.ts';
 import { anomalyOfLoss } from '../rows/losses.ts';
-import { lossesIn } from '../rows/lost-writes.ts';
+import { eachLostWrite, lossesIn } from '../rows/lost-writes.ts';
 import { type Access, addsValues, compare, type Gap, promisesRealTime, replacesValues, writesOf } from './accesses.ts';
 
 const name = 'kept-values';
@@ -38,6 +38,13 @@ export function keptValues(
       if (recoverWithin > 0) return check(history, promises);
       const because = 'lost writes were not looked for, because `recoverWithin` is 0';
       return { ...abstained(name, because), untested: [because] };
+    },
+    misses(history, { abstained }) {
+      const gaps = abstained ? [] : compare(history, finalReadsOf(history)).gaps;
+      const atEnd = gaps.filter(({ having }) => having.length === 0);
+      const lost = atEnd.map(({ write, lacking }) => ({ write: write.operation, read: lacking[0].operation }));
+      const isOverwritten = !abstained && replacesValues(history.header.workload) && promisesRealTime(history);
+      return { lost: [...lost, ...(isOverwritten ? eachLostWrite(lossesIn(history)) : [])] };
     },
     async readAgain(controls) {
       const history = controls.soFar();

@@ -12,11 +12,11 @@ import { survivedCrashes } from '#workloads/search/faults';
 import { nemesesOfReplicas, nemesesOfSearch, smallerMoves } from '#workloads/search/moves';
 import { exceptUnprovenTerms } from '../../consensus/rules/terms.ts';
 import { damagedMinority, nemesesOfDamage } from '../minority.ts';
-import { hashesOf } from '../promises.ts';
+import { asWritten, hashesOf } from '../promises.ts';
 import { recovered, refusingNodes, servesAfterRounds, settlesAfterRounds } from '../recovery.ts';
 import { defaultDuration, generatedHistories } from '../search.ts';
 import { keptValues } from './kept-values.ts';
-import { promisesOf } from './promises.ts';
+import { promisesOf, workloadPromises } from './promises.ts';
 import { searchWorkload } from './steps.ts';
 
 /** For a service whose tests under load do not wait for a recovery. A round cannot end without one. */
@@ -79,7 +79,13 @@ export function workloadPattern(service: SearchedService, load: Scenario): Omit<
   return {
     ...generatedHistories,
     controls: [{ name: 'generated', about, scenario }],
-    contract: { mechanism: load.workload, symptoms: [], skipped: [], promiseHashes: hashesOf(promises) },
+    contract: {
+      mechanism: load.workload,
+      symptoms: [],
+      skipped: [],
+      promiseHashes: hashesOf(promises),
+      promises: asWritten(service.promises, Object.keys(workloadPromises.shape)),
+    },
   };
 }
 

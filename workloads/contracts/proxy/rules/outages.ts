@@ -5,7 +5,7 @@ import { wasServed } from '#harness/core/measure/stub-traffic';
 import type { Fault, History, Json, Nanos, Operation } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { groupBy } from '#harness/core/util/groups';
-import { ascending, countWhile } from '#workloads/lib/sorted';
+import { ascending, countWhile } from '#harness/core/util/sorted';
 import { countBefore, requestsTo } from '../../parts/dependency/dependency.ts';
 import { callsOf, type Forwarded, forwardedTo, shownBy } from '../../parts/dependency/forwarding.ts';
 import { endOf } from '../../parts/history.ts';

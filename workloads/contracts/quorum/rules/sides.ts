@@ -6,7 +6,7 @@ import type { Interval } from '#harness/core/measure/phases';
 import type { Fault, History, Nanos, NodeId, Operation } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { groupsOf } from '#harness/core/util/groups';
-import { maxOf } from '#workloads/lib/sorted';
+import { maxOf } from '#harness/core/util/sorted';
 import { calledIn } from '#workloads/lib/timeline';
 import type { Given } from '../../parts/definition.ts';
 import { endOf, type Injected, injected, isOk } from '../../parts/history.ts';

@@ -2,7 +2,7 @@
 import { formatCount, formatLongDuration } from '#harness/core/measure/format';
 import type { Nanos } from '#harness/core/model/types';
 import type { Anomaly } from '#harness/core/model/verdict';
-import { lastWhile } from '#workloads/lib/sorted';
+import { lastWhile } from '#harness/core/util/sorted';
 import type { Promises } from '../options.ts';
 import { boundsOf, describeLimit } from './bounds.ts';
 import { bestTime, type Counter, costBefore, costOf, type Request } from './counters.ts';

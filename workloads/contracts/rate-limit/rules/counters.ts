@@ -6,7 +6,7 @@ import { hasErrorKind } from '#harness/core/measure/outcomes';
 import type { Interval } from '#harness/core/measure/phases';
 import type { History, Nanos, NodeId, Operation } from '#harness/core/model/types';
 import { groupBy } from '#harness/core/util/groups';
-import { countWhile, largestSoFar } from '#workloads/lib/sorted';
+import { countWhile, largestSoFar } from '#harness/core/util/sorted';
 import type { Given } from '../../parts/definition.ts';
 import { endOf, injected, isOk } from '../../parts/history.ts';
 import { mayBeCanceled } from '../../parts/sequences/cancellation.ts';

@@ -6,7 +6,7 @@ import { seconds } from '#harness/core/model/define';
 import type { History, Nanos, Operation } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { groupsOf } from '#harness/core/util/groups';
-import { runningMax } from '#workloads/lib/sorted';
+import { runningMax } from '#harness/core/util/sorted';
 import { noiseOf } from '../../parts/limits.ts';
 import type { Promises } from '../options.ts';
 import { boundsOf, rounding } from './bounds.ts';

@@ -1,7 +1,7 @@
 /** Locates the windows of a limiter whose window starts with the first request after the end of the last one. */
 import type { Interval } from '#harness/core/measure/phases';
 import type { Nanos } from '#harness/core/model/types';
-import { runningMin } from '#workloads/lib/sorted';
+import { runningMin } from '#harness/core/util/sorted';
 import type { Promises } from '../options.ts';
 import { boundsOf } from './bounds.ts';
 import type { Request } from './counters.ts';

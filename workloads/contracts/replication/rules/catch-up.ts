@@ -6,7 +6,7 @@ import type { History, Nanos, Operation } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { assert } from '#harness/core/util/errors';
 import { groupBy } from '#harness/core/util/groups';
-import { countWhile } from '#workloads/lib/sorted';
+import { countWhile } from '#harness/core/util/sorted';
 import { type Injected, isOk, successesOf } from '../../parts/history.ts';
 import { limit, type Measurement, noiseOf, transitMargin } from '../../parts/limits.ts';
 import { acknowledgedAt, describeRead, lastFaultChange } from '../../parts/rows/reads.ts';

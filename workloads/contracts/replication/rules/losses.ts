@@ -5,7 +5,7 @@ import { counted, formatDuration } from '#harness/core/measure/format';
 import type { History, Nanos, NodeId, Operation } from '#harness/core/model/types';
 import { abstained, type Checker, invalid, measured, unknown, valid } from '#harness/core/model/verdict';
 import { groupBy } from '#harness/core/util/groups';
-import { countWhile } from '#workloads/lib/sorted';
+import { countWhile } from '#harness/core/util/sorted';
 import { calledIn } from '#workloads/lib/timeline';
 import { successesOf } from '../../parts/history.ts';
 import { limit, type Measurement, noiseOf } from '../../parts/limits.ts';
@@ -31,6 +31,7 @@ interface Loss {
 
 export const lostWrites = (promises: Promises, members: readonly NodeId[]): Checker => ({
   name: 'maxLoss',
+  misses: (history) => ({ lost: lossesOf(history, promises, members) }),
   check(history) {
     const losses = lossesOf(history, promises, members);
     const share = `${losses.length || 'none'} of ${counted(successesOf(history, 'write').length, 'acknowledged write')}`;

@@ -12,7 +12,7 @@ import type { Interval } from '#harness/core/measure/phases';
 import { milliseconds } from '#harness/core/model/define';
 import type { History, Nanos, NodeId, Operation } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
-import { countWhile } from '#workloads/lib/sorted';
+import { countWhile } from '#harness/core/util/sorted';
 import { calledIn } from '#workloads/lib/timeline';
 import type { Given } from '../../parts/definition.ts';
 import { endOf, type Injected, isOk } from '../../parts/history.ts';

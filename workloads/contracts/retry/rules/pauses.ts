@@ -7,7 +7,7 @@ import type { History, Nanos } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { itemAt } from '#harness/core/util/asserted';
 import { groupBy } from '#harness/core/util/groups';
-import { maxOf } from '#workloads/lib/sorted';
+import { maxOf } from '#harness/core/util/sorted';
 import { callsOf, usualTime, wasAnswered } from '../../parts/guarded/calls.ts';
 import { indicesOf } from '../../parts/history.ts';
 import { limit, type Measurement, transitMargin } from '../../parts/limits.ts';

@@ -4,7 +4,7 @@ import type { Interval } from '#harness/core/measure/phases';
 import type { History, JsonObject, Nanos, Operation } from '#harness/core/model/types';
 import { groupBy } from '#harness/core/util/groups';
 import { memoized } from '#harness/core/util/memoized';
-import { countWhile, runningMax } from '#workloads/lib/sorted';
+import { countWhile, runningMax } from '#harness/core/util/sorted';
 import { endOf, type Injected, injected, isOk, successesOf } from '../../parts/history.ts';
 import { callsOf } from '../../parts/hooks.ts';
 import type { Transfer } from '../options.ts';

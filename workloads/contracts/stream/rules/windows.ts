@@ -6,7 +6,7 @@ import { injectedFaults } from '#harness/core/measure/phases';
 import type { History, Nanos, Operation } from '#harness/core/model/types';
 import { groupBy } from '#harness/core/util/groups';
 import { memoized } from '#harness/core/util/memoized';
-import { countWhile, maxOf, runningMax } from '#workloads/lib/sorted';
+import { countWhile, maxOf, runningMax } from '#harness/core/util/sorted';
 import { isOk, successesOf } from '../../parts/history.ts';
 import { isOutage, waitsOf } from '../../parts/pipeline.ts';
 import type { Promises } from '../options.ts';

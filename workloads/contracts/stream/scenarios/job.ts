@@ -4,7 +4,7 @@ import { milliseconds, seconds } from '#harness/core/model/define';
 import type { StepControls } from '#harness/core/model/steps';
 import type { Nanos, NodeId, Operation } from '#harness/core/model/types';
 import { assert } from '#harness/core/util/errors';
-import { maxOf } from '#workloads/lib/sorted';
+import { maxOf } from '#harness/core/util/sorted';
 import type { Given } from '../../parts/definition.ts';
 import { isOk } from '../../parts/history.ts';
 import { noiseOf } from '../../parts/limits.ts';

@@ -1,0 +1,72 @@
+/** Names the rows of the costs. Nights are compared by these names. */
+
+import type { Cause, Costs, FaultClass, HitRole } from './model.ts';
+
+/** What happens to the nodes, in the singular and in the plural. */
+const predicates: Readonly<Record<string, readonly [one: string, several: string]>> = {
+  partition: ['is cut off', 'are cut off'],
+  'partial-partition': ['loses some links', 'lose some links'],
+  kill: ['is killed', 'are killed'],
+  power: ['loses power', 'lose power'],
+  stop: ['is stopped', 'are stopped'],
+  pause: ['is paused', 'are paused'],
+  wipe: ['loses its disk', 'lose their disks'],
+  'bit-flip': ['has flipped bits', 'have flipped bits'],
+  'cut-short': ['has a truncated file', 'have a truncated file'],
+  'crash-point': ['crashes at a file operation', 'crash at a file operation'],
+  'kill-process': ['loses a process', 'lose a process'],
+  'pause-process': ['has a paused process', 'have a paused process'],
+  'disk-full': ['has a full disk', 'have full disks'],
+  'disk-slow': ['has a slow or hanging disk', 'have slow or hanging disks'],
+  cpu: ['gets little CPU time', 'get little CPU time'],
+  clock: ['has a wrong clock', 'have wrong clocks'],
+  dns: ['has broken DNS', 'have broken DNS'],
+  slow: ['has slow links', 'have slow links'],
+  loss: ['loses packets', 'lose packets'],
+  drip: ['gets packets late', 'get packets late'],
+  stall: ['has stalled connections', 'have stalled connections'],
+  reset: ['loses connections', 'lose connections'],
+};
+
+const classNames: Readonly<Record<FaultClass, string>> = {
+  crash: 'crashes',
+  network: 'network',
+  machine: 'pauses or disks',
+  hook: 'hooks',
+};
+
+/** Such as `primary is cut off`. */
+export function labelOfCause(cause: Cause, leader: Costs['leaderName']): string {
+  switch (cause.kind) {
+    case 'fault': {
+      const { nemesis, role, group } = cause;
+      const isSingle = ['leader', 'follower', 'node'].includes(role);
+      const [one, several] = Object.hasOwn(predicates, nemesis) ? (predicates[nemesis] ?? []) : [];
+      const predicate = (isSingle ? one : several) ?? `${isSingle ? 'meets' : 'meet'} \`${nemesis}\``;
+      return role === 'none' ? `\`${nemesis}\`` : `${subjectOf(role, leader, group)} ${predicate}`;
+    }
+    case 'hook':
+      return `\`${cause.action}\` is called`;
+    case 'overlap':
+      return `overlap${cause.hitsLeader ? ` at ${leader}` : ''}: ${cause.classes.map((name) => classNames[name]).join(', ')}`;
+    case 'unknown':
+      return 'one of several earlier faults';
+    case 'none':
+      return 'no fault';
+  }
+}
+
+function subjectOf(role: Exclude<HitRole, 'none'>, leader: Costs['leaderName'], group: string | undefined): string {
+  const follower = leader === 'primary' ? 'replica' : 'follower';
+  const ofGroup = group === undefined ? '' : `${group} `;
+  const subjects = {
+    leader,
+    'leader-and-others': `${leader} and others`,
+    follower,
+    followers: `${follower}s`,
+    node: `${ofGroup}node`,
+    nodes: `${ofGroup}nodes`,
+    all: 'all nodes',
+  };
+  return subjects[role];
+}

@@ -1,0 +1,134 @@
+/** Measures what the faults of one run have cost. */
+
+import { maxBy } from 'es-toolkit';
+import { isApplication } from '../measure/application.ts';
+import { latencyOf } from '../measure/latency.ts';
+import { isAnswered, succeeded } from '../measure/outcomes.ts';
+import { type Interval, injectedFaults } from '../measure/phases.ts';
+import { hookFault } from '../model/steps.ts';
+import type { Fault, History, Nanos, NodeId } from '../model/types.ts';
+import { groupBy } from '../util/groups.ts';
+import { countWhile, lastWhile, maxOf } from '../util/sorted.ts';
+import { causeOf, classOf, leadersIn, nodesHitBy, type Topology } from './causes.ts';
+import { histogramOf } from './histogram.ts';
+import { type Incident, incidentsOf } from './incidents.ts';
+import { type Culprit, culpritOfStaleRead, culpritsOfLosses } from './misses.ts';
+import {
+  type Access,
+  addRows,
+  type Costs,
+  type CostView,
+  type FaultCost,
+  type LongestOutage,
+  type Misses,
+  type Service,
+  type Tally,
+} from './model.ts';
+import { longestSilence, type Outage, outagesIn, type Requests, requestsOf } from './outages.ts';
+
+export interface MeasuredRun extends Pick<Topology, 'groups'> {
+  readonly history: History;
+  readonly view: CostView;
+  readonly clientNodes: readonly NodeId[];
+  readonly misses: Required<Misses>;
+}
+
+interface Traffic extends Requests {
+  readonly outages: readonly Outage[];
+}
+
+export function costsOf(run: MeasuredRun): Costs {
+  const { history, view, groups, misses } = run;
+  const { seed, nodes } = history.header;
+  const isRemedy = ({ nemesis, options }: Fault): boolean =>
+    nemesis === hookFault && view.remedies?.includes(String(options.action)) === true;
+  const faults = injectedFaults(history).filter((fault) => !isRemedy(fault));
+  const [writes, reads] = [trafficOf('write', faults, run), trafficOf('read', faults, run)];
+  const proofs = writes.served.length > 0 ? writes : reads;
+  const incidents = incidentsOf(faults, proofs, [...writes.outages, ...reads.outages], history.endedAt);
+  const lost = culpritsOfLosses(misses.lost, reads.served, incidents);
+  const stale = misses.stale.map((miss) => culpritOfStaleRead(miss, incidents));
+  const [ofWrites, ofReads] = [servicesOf(writes, incidents, seed), servicesOf(reads, incidents, seed)];
+  const [lostBy, staleBy] = [talliesOf(lost, seed), talliesOf(stale, seed)];
+  const topology = { nodes, groups, leaderAt: leadersIn(history, view) };
+  const rowOf = (culprit: Culprit): FaultCost => ({
+    cause: typeof culprit === 'string' ? { kind: culprit } : causeOf(culprit.faults, topology),
+    times: typeof culprit === 'string' ? 0 : 1,
+    lostWrites: lostBy(culprit),
+    staleReads: staleBy(culprit),
+    writes: ofWrites(culprit),
+    reads: ofReads(culprit),
+  });
+  const culprits: Culprit[] = ['none', ...incidents, ...(lost.includes('unknown') ? (['unknown'] as const) : [])];
+  return { leaderName: view.primariesIn === undefined ? 'leader' : 'primary', rows: addRows(culprits.map(rowOf)) };
+}
+
+function trafficOf(access: Access, faults: readonly Fault[], { history, view, clientNodes }: MeasuredRun): Traffic {
+  const { operations, header, endedAt } = history;
+  const requests = requestsOf(
+    operations.filter((operation) => view.accessOf(operation) === access),
+    // An application may rightly refuse most requests, as when an item is sold out.
+    isApplication(history) ? isAnswered : succeeded,
+    endedAt,
+  );
+  // A fault of all links leaves each node able to serve.
+  const disabling = faults.filter(
+    (fault) =>
+      fault.nemesis !== hookFault && (classOf(fault) === 'crash' || nodesHitBy(fault).length < header.nodes.length),
+  );
+  function mustFail(time: Interval): readonly NodeId[] {
+    if (view.isRouted) return [];
+    const hit = disabling.filter(({ from, until = endedAt }) => from <= time.to && until >= time.from);
+    return clientNodes.filter((node) => !hit.some((fault) => nodesHitBy(fault).includes(node)));
+  }
+  return { ...requests, outages: outagesIn(requests, mustFail) };
+}
+
+function talliesOf(culprits: readonly Culprit[], seed: number): (culprit: Culprit) => Tally {
+  const counts = groupBy(culprits, (culprit) => culprit);
+  return (culprit) => {
+    const total = counts.get(culprit)?.length ?? 0;
+    const at = typeof culprit === 'string' ? 0 : culprit.from;
+    return total === 0 ? { total } : { total, worst: { value: total, seed, at } };
+  };
+}
+
+function servicesOf(traffic: Traffic, incidents: readonly Incident[], seed: number): (culprit: Culprit) => Service {
+  const incidentAt = (time: Nanos): Incident | undefined => lastWhile(incidents, ({ from }) => from <= time);
+  const outages = groupBy(traffic.outages, ({ to }) => incidentAt(to));
+  const successes = groupBy(traffic.served, ({ calledAt, returnedAt = calledAt }): Culprit | undefined => {
+    const incident = incidentAt(returnedAt);
+    if (incident === undefined || calledAt >= incident.recoveredAt) return 'none';
+    return calledAt <= incident.healedAt ? incident : undefined;
+  });
+  return (culprit) => {
+    const latencies = histogramOf((successes.get(culprit) ?? []).map(latencyOf));
+    const longest = typeof culprit === 'string' ? undefined : longestIn(culprit, outages.get(culprit) ?? [], traffic);
+    if (longest === undefined) return { outages: {}, latencies };
+    return { outages: histogramOf([longest.value]), longest: { ...longest, seed }, latencies };
+  };
+}
+
+/** Undefined if too few requests were sent to tell. */
+function longestIn(
+  incident: Incident,
+  outages: readonly Outage[],
+  { returns }: Requests,
+): Omit<LongestOutage, 'seed'> | undefined {
+  const { from: at, healedAt } = incident;
+  const lengthOf = ({ from, to }: Interval): Nanos => to - Math.max(from, at);
+  const longest = maxBy(outages, lengthOf);
+  if (longest !== undefined) {
+    const value = lengthOf(longest);
+    const margin = lengthOf(longest.between) - value;
+    return Number.isFinite(margin) ? { value, at, margin } : { value, at };
+  }
+  const during = returns.slice(
+    countWhile(returns, (time) => time < at),
+    countWhile(returns, (time) => time <= healedAt),
+  );
+  const ends = [...during, returns[countWhile(returns, (time) => time <= healedAt)] ?? Number.POSITIVE_INFINITY];
+  const margin = maxOf(ends.map((time, position) => time - (ends[position - 1] ?? at)));
+  const isSeen = margin <= Math.max(longestSilence.time, longestSilence.share * (healedAt - at));
+  return isSeen ? { value: 0, at, margin } : undefined;
+}

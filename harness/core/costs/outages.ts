@@ -1,0 +1,107 @@
+/**
+ * Finds the times in which clients were not served. A test may aim its requests at one node, or send none for a while, so the absence
+ * of a success is not enough: requests must have failed or waited throughout, at each node that could have served them.
+ */
+
+import { maxBy } from 'es-toolkit';
+import type { Interval } from '../measure/phases.ts';
+import type { Nanos, NodeId, Operation } from '../model/types.ts';
+import { groupBy } from '../util/groups.ts';
+import { ascending, countWhile, maxOf } from '../util/sorted.ts';
+
+/** The operations of one access, in the order of their calls. */
+export interface Requests {
+  readonly served: readonly Operation[];
+  /** When each of those returned, in ascending order. */
+  readonly returns: readonly Nanos[];
+  /** From their call to their failure. A slow success is among them too. */
+  readonly unserved: readonly Wait[];
+}
+
+interface Wait extends Interval {
+  readonly node: NodeId;
+}
+
+/** What the requests have shown. */
+export interface Outage extends Interval {
+  /** From the last success before it to the first one after it, which is at infinity if there was none. */
+  readonly between: Interval;
+}
+
+/** A success that took this long has waited for the service. */
+export const slowAnswer: Nanos = 250e6;
+/** A shorter time between two successes is no outage. */
+const shortestOutage: Nanos = 100e6;
+/** An outage is not taken to go on through a silence that is longer than both of these. */
+export const longestSilence = { time: 1e9, share: 0.25 };
+
+export function requestsOf(
+  operations: readonly Operation[],
+  isServed: (operation: Operation) => boolean,
+  endedAt: Nanos,
+): Requests {
+  const served: Operation[] = [];
+  const unserved: Wait[] = [];
+  for (const operation of operations) {
+    const { node, calledAt: from, returnedAt } = operation;
+    const wait = { node, from, to: returnedAt ?? endedAt };
+    const hasFailed = returnedAt !== undefined && !isServed(operation);
+    if (returnedAt !== undefined && !hasFailed) served.push(operation);
+    if (hasFailed || wait.to - from >= slowAnswer) unserved.push(wait);
+  }
+  return { served, returns: ascending(served.map(({ returnedAt = 0 }) => returnedAt)), unserved };
+}
+
+/** @param mustFail the nodes that might have served during a time */
+export function outagesIn({ returns, unserved }: Requests, mustFail: (time: Interval) => readonly NodeId[]): Outage[] {
+  const outages: Outage[] = [];
+  let open: Wait[] = [];
+  let next = 0;
+  for (let position = 0; position <= returns.length; position++) {
+    const between = { from: returns[position - 1] ?? 0, to: returns[position] ?? Number.POSITIVE_INFINITY };
+    if (between.to - between.from < shortestOutage) continue;
+    const end = countWhile(unserved, ({ from }) => from < between.to);
+    open = [...open, ...unserved.slice(next, end)].filter(({ to }) => to > between.from);
+    next = end;
+    const waits = open.map((wait) => within(wait, between));
+    const shown = stretchesOf(waits).flatMap((stretch) => provenBy(stretch, mustFail(spanOf(stretch))) ?? []);
+    const longest = maxBy(shown, ({ from, to }) => to - from);
+    if (longest !== undefined) outages.push({ ...longest, between });
+  }
+  return outages;
+}
+
+const within = (wait: Wait, { from, to }: Interval): Wait => ({
+  node: wait.node,
+  from: Math.max(wait.from, from),
+  to: Math.min(wait.to, to),
+});
+
+/** @param waits earliest first */
+const spanOf = (waits: readonly Wait[]): Interval => ({
+  from: waits[0]?.from ?? 0,
+  to: maxOf(waits.map(({ to }) => to)),
+});
+
+/** Splits the waits at each silence that is too long. */
+function stretchesOf(waits: readonly Wait[]): (readonly Wait[])[] {
+  if (waits.length === 0) return [];
+  const { from, to } = spanOf(waits);
+  let longest = { length: 0, position: 0 };
+  let coveredUntil = from;
+  for (const [position, wait] of waits.entries()) {
+    if (wait.from - coveredUntil > longest.length) longest = { length: wait.from - coveredUntil, position };
+    coveredUntil = Math.max(coveredUntil, wait.to);
+  }
+  if (longest.length <= Math.max(longestSilence.time, longestSilence.share * (to - from))) return [waits];
+  return [waits.slice(0, longest.position), waits.slice(longest.position)].flatMap(stretchesOf);
+}
+
+/** The time in which all of these nodes failed. Without any, that in which a request did. */
+function provenBy(waits: readonly Wait[], nodes: readonly NodeId[]): Interval | undefined {
+  const byNode = groupBy(waits, ({ node }) => node);
+  if (nodes.some((node) => !byNode.has(node))) return undefined;
+  const spans = [waits, ...nodes.map((node) => byNode.get(node) ?? [])].map(spanOf);
+  const proven = { from: Math.max(...spans.map(({ from }) => from)), to: Math.min(...spans.map(({ to }) => to)) };
+  return proven.to > proven.from ? proven : undefined;
+}

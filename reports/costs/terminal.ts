@@ -1,0 +1,42 @@
+/** The short form of the table of costs. */
+
+import { counted } from '../../harness/core/measure/format.ts';
+import type { Finding } from '../../targets/catalogue/results.ts';
+import { wrap } from '../terminal/wrap.ts';
+import { visible } from '../text.ts';
+import { type Cell, type CostRow, costRows, costsOfServices, type ServiceCosts } from './table.ts';
+
+const shortRows = 8;
+const heads = ['', 'times', 'lost', 'stale', 'no writes', 'median', 'no reads', 'write p99'];
+
+export const costLines = (findings: readonly Finding[], isVerbose: boolean): string[] =>
+  costsOfServices(findings).flatMap((service) => linesOf(service, isVerbose));
+
+function linesOf({ target, world, costs }: ServiceCosts, isVerbose: boolean): string[] {
+  const all = costRows(costs);
+  const rows = isVerbose || all.length <= shortRows + 2 ? all : [...all.slice(0, shortRows), ...all.slice(-1)];
+  const more = rows.length < all.length ? ` The report has ${counted(all.length - rows.length, 'more row')}.` : '';
+  const clock = world === 'sim' ? 'simulated' : 'real';
+  const legend = `Lost writes, stale reads, and the longest ${clock} time without service, which may have been as much longer as its + says.${more}`;
+  return [
+    '',
+    `What each fault cost ${visible(target)}`,
+    ...aligned([heads, ...rows.map(cellsOf)]),
+    ...wrap('  ', legend, 98),
+  ];
+}
+
+function cellsOf({ label, cells }: CostRow): string[] {
+  const [times, lost, stale, noWrites, median, noReads, , latency] = cells;
+  return [visible(label), ...[times, lost, stale, noWrites, median, noReads, latency].map(cellText)];
+}
+
+export const cellText = (cell: Cell | undefined): string =>
+  cell?.worst === undefined || cell.margin === undefined ? (cell?.text ?? '') : `${cell.text} ${cell.margin}`;
+
+function aligned(rows: readonly (readonly string[])[]): string[] {
+  const widths = heads.map((_, column) => Math.max(...rows.map((cells) => cells[column]?.length ?? 0)));
+  const padded = (text: string, column: number): string =>
+    column === 0 ? text.padEnd(widths[column] ?? 0) : text.padStart(widths[column] ?? 0);
+  return rows.map((cells) => `  ${cells.map(padded).join('  ')}`.trimEnd());
+}
