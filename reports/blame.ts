@@ -11,6 +11,7 @@ import { counted } from '../harness/core/measure/format.ts';
 import { firstFaultAt, type Interval, injectedFaults } from '../harness/core/measure/phases.ts';
 import type { Fault, History, Nanos, Operation } from '../harness/core/model/types.ts';
 import type { Anomaly, Comparison, Verdict } from '../harness/core/model/verdict.ts';
+import { lastingEffects } from '../harness/core/search/lasting.ts';
 import type { Finding, RunResult } from '../targets/catalogue/results.ts';
 import { durationText, faultText, timestampText, visible } from './text.ts';
 
@@ -138,10 +139,12 @@ function coincidence({ subjects, seenAt }: Timing, history: History): string {
     }),
   );
   const [closest] = pairs.sort((a, b) => a.distance - b.distance);
+  const isNamed = (at: Nanos): boolean => at === closest?.fault.from && closest.distance <= nearby;
+  const lasting = lastingEffects(history, seenAt ?? history.endedAt, isNamed).map((text) => ` ${visible(text)}`);
   if (closest === undefined || closest.distance > nearby) {
     const when = `${subjects.length > 1 ? 'its operations, which ended' : last.name} at ${timestampText(last.to)}`;
     const others = `${counted(faults.length, 'fault')} at ${faults.length === 1 ? 'another time' : 'other times'}`;
-    return `No fault was active within 1 s of ${when}.${faults.length === 0 ? '' : ` The ${others} may still have played a part.`}`;
+    return `No fault was active within 1 s of ${when}.${faults.length === 0 ? '' : ` The ${others} may still have played a part.`}${lasting.join('')}`;
   }
   const { subject, fault, sinceHeal, distance } = closest;
   const relation =
@@ -149,7 +152,7 @@ function coincidence({ subjects, seenAt }: Timing, history: History): string {
   const more = new Set(pairs.filter((pair) => pair.distance === 0 && pair.fault !== fault).map((pair) => pair.fault));
   const also = more.size === 0 ? '' : ` ${counted(more.size, 'other fault')} coincided too.`;
   const name = subject.name.charAt(0).toUpperCase() + subject.name.slice(1);
-  return `${name} ${relation} the fault ${described(fault)}.${also}`;
+  return `${name} ${relation} the fault ${described(fault)}.${also}${lasting.join('')}`;
 }
 
 const described = (fault: Fault): string =>

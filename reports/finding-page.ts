@@ -19,6 +19,7 @@ import { type Entry, openPointsOf, repeatLines, shrinkageOf, violationsOf } from
 import { exemptionLines } from './exemptions.ts';
 import {
   byFailure,
+  decisiveTest,
   decisiveVariant,
   displayStatus,
   findingReplay,
@@ -126,11 +127,14 @@ export function findingPage(finding: Finding, suite: SuiteResult): FindingPage {
   // After a merge, the run that a test of points shows need not be that of its first section.
   const asShown = { ...finding, tests: sections };
   const violations = violationsOf(finding);
-  const replay = findingReplay(asShown);
   const situation = findingSituation(asShown, suite);
   const { card, contract, source = card?.section } = finding.pattern;
   const sample = finding.tests.map((result) => runOf(result)?.history).find((history) => history !== undefined);
   const flaws = sections.map((result) => flawPage(result, finding, suite));
+  // The headline of a flaw that was reproduced is that of its shrunk run.
+  const headline =
+    finding.outcome === 'PASS' ? flaws[sections.indexOf(decisiveTest(asShown) as TestResult)] : undefined;
+  const replay = headline?.shrunk?.replay ?? findingReplay(asShown);
   const drawn = flaws[0]?.[flaws[0].primary]?.others ?? [];
   return {
     id: finding.pattern.id,

@@ -200,7 +200,9 @@ export function worstTrials(finding: Finding): string[] {
         const amount = unit === 'time' ? durationText(value) : `${formatCount(value)} ${unit}`;
         const file = search?.worst?.find((run) => run.seed === seed)?.replayFile;
         const replay = file === undefined ? '' : ` Replay it with \`${storedReplay(file, finding)}\`.`;
-        return `The worst value for \`${name}\` was ${amount}, on seed ${seedText(seed)}.${replay}`;
+        const { promises } = finding.pattern.contract ?? {};
+        const remark = promises === undefined || Object.hasOwn(promises, name) ? '' : ', which is not promised,';
+        return `The worst value for \`${name}\`${remark} was ${amount}, on seed ${seedText(seed)}.${replay}`;
       }),
   );
 }

@@ -9,6 +9,7 @@ import type { Outcome } from '../harness/core/measure/series.ts';
 import type { History, Json, Nanos, NodeId, Observation, Operation } from '../harness/core/model/types.ts';
 import type { Anomaly, Validity } from '../harness/core/model/verdict.ts';
 import { showsFailure } from '../harness/core/search/failures.ts';
+import { isOfNodes } from '../harness/core/test/anomalies.ts';
 import { mostRelevant, unacceptedIn } from '../harness/core/test/known.ts';
 import type { Trace } from '../harness/core/trace/trace.ts';
 import { defined } from '../harness/core/util/defined.ts';
@@ -42,12 +43,15 @@ export interface RunPage {
   readonly verdicts: readonly {
     readonly checker: string;
     readonly valid: Validity;
+    readonly isSkipped?: true;
     readonly summary: string;
     readonly anomalies: readonly Anomaly[];
     readonly details?: string;
   }[];
   /** The anomaly that the excerpt shows. */
   readonly anomaly?: Anomaly;
+  /** That anomaly is about the nodes. */
+  readonly hasOnlyValidOperations?: true;
   /** The broken invariant that caused the anomaly, before clients could observe it. */
   readonly cause?: Anomaly;
   readonly signal?: { readonly at: Nanos; readonly because: string };
@@ -115,14 +119,16 @@ export function runPage(
     name: nameOf(variant, tested),
     seed: seedText(result.seed),
     valid: result.valid,
-    verdicts: result.verdicts.map(({ checker, valid, summary, anomalies, details }) => ({
+    verdicts: result.verdicts.map(({ checker, valid, abstained, summary, anomalies, details }) => ({
       checker,
       valid,
+      ...defined({ isSkipped: abstained }),
       summary: visible(summary),
       anomalies: anomalies.slice(0, 50).map(readable),
       ...(details === undefined ? {} : { details: JSON.stringify(details, null, 2).slice(0, 20_000) }),
     })),
     ...(anomaly === undefined ? {} : { anomaly: readable(anomaly) }),
+    ...(anomaly && isOfNodes(anomaly.name) && { hasOnlyValidOperations: true }),
     ...causeOf(result, anomaly),
     ...defined({ signal: result.signal }),
     inconclusiveReasons: result.doubts.map(visible),

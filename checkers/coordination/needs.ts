@@ -36,7 +36,7 @@ export const needs = ({ of, despite = [] }: NeedsOptions): Checker =>
   breaches({
     name: 'needs',
     anomaly: 'impossible-success',
-    what: 'successful operations in a run with outages',
+    what: 'successful operations to check against an outage',
     cases(history) {
       const outages = outagesOf(history).filter(({ kind }) => !despite.includes(kind));
       if (outages.length === 0) return [];

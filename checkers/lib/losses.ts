@@ -18,7 +18,11 @@ export function withLossCount(anomalies: readonly Anomaly[], { anomaly, lost, of
 }
 
 const lossText = (lost: number, of: number, noun: string): string =>
-  `In all, ${formatCount(lost)} of ${counted(of, noun)} ${lost === 1 ? 'was' : 'were'} lost.`;
+  `In all, ${formatCount(lost)} of ${counted(of, noun)} ${lost === 1 ? 'was' : 'were'} lost${wholeText(lost, of)}.`;
+
+/** One value may be all that a shrunk run has. */
+export const wholeText = (lost: number, of: number): string =>
+  lost === of && of > 1 ? ', which is all of the data' : '';
 
 /** Adds a sentence to each anomaly of this name. It is made only if there is one. */
 export function withRemark(anomalies: readonly Anomaly[], name: string, remarkOf: () => string): Anomaly[] {

@@ -213,7 +213,7 @@ const execution = inGroup('Execution', {
     flags: '--shrink-for <time>',
     about: 'In the simulator, shrink the steps of each failure of `generated` for at most this long. 0 turns that off',
     read: read.durationOrZero,
-    fallbackText: 'the time of 12 trials, from 90s to 15m',
+    fallbackText: 'while it gains, and at most 15m',
     restrictions: ['notConfiguration', 'needsShrinking', 'needsRounds', 'notStepsFile'],
   }),
   skipCoverage: toggle(

@@ -86,7 +86,7 @@ function outageCells({ longest, outages }: Service, times: number): Cell[] {
   return [
     {
       text: `${margin === undefined ? '≥ ' : ''}${timeText(value)}`,
-      ...(margin !== undefined && { margin: `+${timeText(margin)}` }),
+      ...(margin !== undefined && { margin: `+${timeText(roundedUp(margin))}` }),
       ...(value > 0 && { worst: longest }),
     },
     { text: timeText(median) },
@@ -97,6 +97,9 @@ function latencyCell({ latencies }: Service): Cell {
   const p99 = percentileIn(latencies, 0.99);
   return p99 === undefined ? notMeasured : { text: formatDuration(Number(p99.toPrecision(2))) };
 }
+
+/** It is an upper limit. */
+const roundedUp = (margin: Nanos): Nanos => Math.ceil(margin / 100e6) * 100e6;
 
 const timeText = (time: Nanos): string => (time === 0 ? '0 s' : formatDuration(Number(time.toPrecision(3))));
 

@@ -7,14 +7,16 @@ import { visible } from '../text.ts';
 import { type Cell, type CostRow, costRows, costsOfServices, type ServiceCosts } from './table.ts';
 
 const shortRows = 8;
-const heads = ['', 'times', 'lost', 'stale', 'no writes', 'median', 'no reads', 'write p99'];
+const heads = ['', 'times', 'lost', 'stale', 'no writes', 'median', 'no reads'];
 
 export const costLines = (findings: readonly Finding[], isVerbose: boolean): string[] =>
   costsOfServices(findings).flatMap((service) => linesOf(service, isVerbose));
 
 function linesOf({ target, world, costs }: ServiceCosts, isVerbose: boolean): string[] {
-  const all = costRows(costs);
-  const rows = isVerbose || all.length <= shortRows + 2 ? all : [...all.slice(0, shortRows), ...all.slice(-1)];
+  const all = costRows(costs).filter(
+    ({ cells: [times, ...others] }) => times?.text || others.some(({ worst }) => worst),
+  );
+  const rows = isVerbose || all.length <= shortRows + 1 ? all : all.slice(0, shortRows);
   const more = rows.length < all.length ? ` The report has ${counted(all.length - rows.length, 'more row')}.` : '';
   const clock = world === 'sim' ? 'simulated' : 'real';
   const legend = `Lost writes, stale reads, and the longest ${clock} time without service, which may have been as much longer as its + says.${more}`;
@@ -27,8 +29,8 @@ function linesOf({ target, world, costs }: ServiceCosts, isVerbose: boolean): st
 }
 
 function cellsOf({ label, cells }: CostRow): string[] {
-  const [times, lost, stale, noWrites, median, noReads, , latency] = cells;
-  return [visible(label), ...[times, lost, stale, noWrites, median, noReads, latency].map(cellText)];
+  const [times, lost, stale, noWrites, median, noReads] = cells;
+  return [visible(label), ...[times, lost, stale, noWrites, median, noReads].map(cellText)];
 }
 
 export const cellText = (cell: Cell | undefined): string =>

@@ -106,6 +106,8 @@ describe.skipIf(lacksChromium('the report'))('the report in a browser', () => {
     await page.click('.raw summary');
     await page.fill('.raw input', '#299');
     await page.locator('.raw', { hasText: 'showing 1–1 of 1' }).waitFor();
+    await page.fill('.raw input', 'client 1');
+    expect(new Set(await page.locator('.raw td:nth-child(2)').allInnerTexts())).toEqual(new Set(['1']));
     expect(complaints).toEqual([]);
     await page.context().close();
   });

@@ -1,14 +1,32 @@
 /** Tests the pages of a search in Chromium. Skipped if Chromium is not installed. */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { addCosts } from '../../harness/core/costs/model.ts';
+import { itemAt } from '../../harness/core/util/asserted.ts';
+import { defined } from '../../harness/core/util/defined.ts';
+import { mergeSearches } from '../../harness/loop/search/results.ts';
+import type { Finding } from '../../targets/catalogue/results.ts';
 import { lacksChromium, launchChromium, openPage, violationsIn } from '../../test/testing/chromium.ts';
 import { fixtureSuite, hostileStrings } from '../fixtures.ts';
 import { failedRun, runWith, searchFinding } from '../search/fixtures.ts';
 import { renderFinding } from './render.ts';
+
+function merged(one: Finding, other: Finding): Finding {
+  const tests = [...one.tests, ...other.tests];
+  const search = mergeSearches(
+    tests.flatMap((result) => result.search ?? []),
+    undefined,
+  );
+  return {
+    ...one,
+    tests: [{ ...itemAt(tests, 0), ...defined({ search, costs: addCosts(tests.map(({ costs }) => costs)) }) }],
+  };
+}
 
 describe.skipIf(lacksChromium('the page of a search'))('the page of a search', { timeout: 30_000 }, () => {
   const folder = mkdtempSync(join(tmpdir(), 'pitchpole-search-page-'));
@@ -21,6 +39,7 @@ describe.skipIf(lacksChromium('the page of a search'))('the page of a search', {
       failure: searchFinding(20, [run]),
       several: searchFinding(20, [splitBrain, run, runWith()]),
       pass: searchFinding(20),
+      shards: merged(searchFinding(20), searchFinding(30)),
     };
     for (const [name, finding] of Object.entries(findings))
       writeFileSync(join(folder, `${name}.html`), renderFinding(finding, fixtureSuite([finding]), false, folder));
@@ -47,12 +66,14 @@ describe.skipIf(lacksChromium('the page of a search'))('the page of a search', {
     ['failure', 'dark', 360],
     ['pass', 'dark', 1280],
     ['pass', 'light', 360],
+    ['several', 'light', 400],
+    ['shards', 'dark', 400],
   ] as const)(
     'of a %s is accessible, fits, and shows text as text: %s, %i px wide',
     async (name, colorScheme, width) => {
       const page = await open(`${name}.html`, { colorScheme, viewport: { width, height: 900 }, bypassCSP: true });
       await page.evaluate(
-        "document.querySelectorAll('.nodes details, .package').forEach((one) => { one.open = true; })",
+        "document.querySelectorAll('.case, .nodes details, .package, .costs details').forEach((one) => { one.open = true; })",
       );
       expect(await violationsIn(page)).toEqual([]);
       expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width);
@@ -96,9 +117,28 @@ describe.skipIf(lacksChromium('the page of a search'))('the page of a search', {
     expect(await page.textContent('.case.inconclusive code')).toBe('npx pitchpole replay runs/undecided.jsonl');
   });
 
+  it('brings the nodes into view in a narrow window, and keeps a chosen row where it is', async () => {
+    const page = await open('failure.html#1/end', { viewport: { width: 400, height: 800 } });
+    const topOf = async (selector: string) => (await page.locator(selector).boundingBox())?.y ?? Number.NaN;
+    expect(await topOf('.nodes')).toBeLessThan(600);
+    await page.click('[data-id=step1]');
+    await page
+      .locator('[data-id=step2]')
+      .evaluate((row) => row.scrollIntoView({ block: 'center', behavior: 'instant' }));
+    const before = await topOf('[data-id=step2]');
+    await page.click('[data-id=step2]');
+    expect(Math.abs((await topOf('[data-id=step2]')) - before)).toBeLessThan(2);
+  });
+
+  it('leads from a worst value to its run', async () => {
+    const page = await open('pass.html');
+    await page.locator('.costs td a').first().click();
+    expect(await page.innerText('.costs li:target')).toContain('npx pitchpole replay');
+  });
+
   it('tells a failure once, also without JavaScript', async () => {
     const text = await (await open('failure.html', { javaScriptEnabled: false })).textContent('main');
-    for (const fact of ['Read of k1', 'n1 is cut off', 'pitchpole replay', 'Log of n1'])
+    for (const fact of ['Read of k1', 'n1 is cut off', 'pitchpole replay runs/stale-read', 'Log of n1'])
       expect(text?.split(fact), fact).toHaveLength(2);
   });
 });

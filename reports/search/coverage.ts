@@ -1,8 +1,9 @@
 /** What a search has covered, as totals, curves and tables. A run without `--search` has only its own history to tell that. */
 
+import { describeNemesis } from '../../harness/core/costs/labels.ts';
 import { describeExemptions } from '../../harness/core/exemptions/exemptions.ts';
 import { episodesOf } from '../../harness/core/measure/episodes.ts';
-import { counted, formatCount, formatLongDuration } from '../../harness/core/measure/format.ts';
+import { formatCount, formatLongDuration, percent } from '../../harness/core/measure/format.ts';
 import { isOk } from '../../harness/core/measure/outcomes.ts';
 import { injectedFaults } from '../../harness/core/measure/phases.ts';
 import { hookFault } from '../../harness/core/model/steps.ts';
@@ -11,6 +12,7 @@ import { labelledCounts } from '../../harness/core/search/count-labels.ts';
 import {
   addCoverage,
   type Counts,
+  type Heading,
   type SearchCounts,
   type SearchCoverage,
   searchCoverageOf,
@@ -49,7 +51,7 @@ export type Point = readonly [at: Nanos, count: number];
 
 export interface CountTable {
   readonly title: string;
-  readonly rows: readonly (readonly [name: string, count: number])[];
+  readonly rows: readonly (readonly [name: string, count: number, about?: string | undefined])[];
 }
 
 const pointsOfRun = 48;
@@ -64,12 +66,24 @@ export function coveragePage(finding: Finding, result: TestResult): CoveragePage
   const subject = search ? 'the search' : `the run${tried > 1 ? ` with seed ${seedText(shown?.seed ?? 0)}` : ''}`;
   const shards = search?.growth?.length ?? 0;
   const plots = search ? plotsOfSearch(search.growth ?? []) : history ? plotsOfRun(history) : [];
+  const describe = (heading: Heading, item: string): string | undefined => {
+    if (heading === 'faults') return describeNemesis(item);
+    return heading === 'moves' ? result.test.scenario?.steps?.moveDescriptions?.[item] : undefined;
+  };
+  // The index has the same figures.
+  const {
+    milliseconds,
+    operations: all,
+    faults,
+  } = search ? { ...result, ...finding } : (shown ?? { ...result, ...finding });
   return {
     title: `What ${subject} covered`,
     totals: [
-      ['real time', durationText((search ?? shown ?? finding).milliseconds * 1e6)],
+      ['real time', durationText(milliseconds * 1e6)],
       [finding.world === 'sim' ? 'simulated time' : 'time of the histories', roundedText(length)],
-      [`of ${counted(succeeded + failed, 'operation')} succeeded`, formatCount(succeeded)],
+      ['operations', formatCount(all)],
+      ['of the load succeeded', percent(succeeded / Math.max(1, succeeded + failed))],
+      ['faults injected', formatCount(faults)],
       ...labelledCounts(counts, ['seen', 'effects']).map(({ label, count }) => [label, formatCount(count)] as const),
     ],
     clock: search
@@ -81,7 +95,7 @@ export function coveragePage(finding: Finding, result: TestResult): CoveragePage
     tables: groupsOf(labelledCounts(others), ({ title }) => title).map((same) =>
       tableOf(
         same[0].title,
-        same.map(({ label, count }) => [label, count]),
+        same.map(({ heading, label, count }) => [label, count, describe(heading, label)]),
       ),
     ),
     sites: { summary: siteSummary(counts, search !== undefined, sites), tables: siteTables(sites) },
@@ -162,7 +176,8 @@ function plotsOfRun(history: History): Plot[] {
 }
 
 function checksOf(finding: Finding, { shown, exemptions }: TestResult): string[] {
-  const checkers = (shown?.verdicts ?? []).filter(({ abstained, checker }) => !abstained && checker !== 'situation');
+  // One that had nothing to check in this run has checked the others.
+  const checkers = (shown?.verdicts ?? []).filter(({ checker }) => checker !== 'situation');
   return [
     ...(checkers.length === 0 ? [] : [`Checkers: ${checkers.map(({ checker }) => `\`${checker}\``).join(', ')}.`]),
     ...worstTrials(finding),

@@ -1,7 +1,11 @@
 /** Test fixtures: the stale read of `../fixtures.ts` as the result of a search, with steps, logs, stacks and coverage. */
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { courseOf } from '../../harness/core/costs/course.ts';
+import { costsOf } from '../../harness/core/costs/measure.ts';
+import type { CostView } from '../../harness/core/costs/model.ts';
 import { episodeNote } from '../../harness/core/measure/episodes.ts';
 import type { SearchedTrials } from '../../harness/core/model/finding.ts';
 import { type NodeEvent, unknownNode } from '../../harness/core/model/types.ts';
@@ -97,6 +101,11 @@ export function searchFinding(trials: number, runs: readonly RunResult[] = []): 
   const failed = runs.filter(({ valid }) => valid === 'invalid');
   const undecided = runs.filter(({ valid }) => valid === 'unknown');
   const unreached = { name: attribute, package: 'main', isOwn: true, file: 'main.go', line: 1, isReached: false };
+  const { history } = fixtureHistory(1, true, 300, true);
+  const view: CostView = { accessOf: ({ action }) => (action === 'read' ? 'read' : 'write') };
+  const [write, read] = history.operations;
+  const misses = { lost: write && read ? [{ write, read }] : [], stale: [] };
+  const costs = costsOf({ history, view, clientNodes: history.header.nodes, groups: [], misses });
   const search: SearchedTrials = {
     ...noTrials,
     trials,
@@ -120,13 +129,15 @@ export function searchFinding(trials: number, runs: readonly RunResult[] = []): 
     code: [programCodeOf('/app/server', [unreached])],
     failures: failed.map((run) => ({ anomaly: run.anomalies[0] ?? '', trials: 1, foundAfterMs: 900, run })),
     undecided,
+    worst: [{ ...runWith(), valid: 'valid', file: 'worst.jsonl', costs, course: courseOf(history, view) }],
   };
+  const witnesses = [{ id: markup, lack: 'no round had it', seen: 1 }];
   const { shown: _, ...result } = asOwnTest(fixtureFinding({ operations: 1 })).tests[0] as Finding['tests'][number];
   const outcome = failed.length > 0 ? 'FAIL' : 'PASS';
   const failure = failed[0] && ({ failure: 'violation', shown: failed[0] } as const);
   return {
     ...fixtureFinding({ operations: 1 }),
     outcome,
-    tests: [{ ...result, outcome, tried: trials, search, ...failure }],
+    tests: [{ ...result, outcome, tried: trials, search, costs, witnesses, ...failure }],
   };
 }

@@ -3,9 +3,10 @@
 import { join } from 'node:path';
 import { episodesOf } from '../../harness/core/measure/episodes.ts';
 import { counted, formatCount } from '../../harness/core/measure/format.ts';
-import { whyInconclusive } from '../../harness/core/model/finding.ts';
+import { type ShrunkRun, whyInconclusive } from '../../harness/core/model/finding.ts';
 import type { History } from '../../harness/core/model/types.ts';
 import type { Anomaly } from '../../harness/core/model/verdict.ts';
+import { toldSteps } from '../../harness/core/search/told-steps.ts';
 import { guaranteeOf } from '../../harness/core/test/anomalies.ts';
 import { leftOutBy } from '../../harness/core/test/concerns.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
@@ -178,10 +179,15 @@ function originOf({ run, result }: ViolationEntry): string {
     : `Found on seed ${seed}.${tried > 1 ? ` ${formatCount(failedSeeds.length)} of ${counted(tried, 'run')} failed.` : ''}`;
   return [
     found,
-    ...(shrunk?.run === run ? [`Shrunk to ${shrunkSize(shrunk)}.`] : []),
+    ...(shrunk?.run === run ? [`Shrunk to ${shrunkSize(shrunk)}.${closingStepsRemark(shrunk)}`] : []),
     ...(run.unrepeatable === undefined ? [] : [sentence(`it may not replay: ${run.unrepeatable}`)]),
   ].join(' ');
 }
+
+const closingStepsRemark = ({ run: { history }, steps = 0 }: ShrunkRun): string =>
+  history !== undefined && toldSteps(history).length > steps
+    ? ' Any further steps below only heal and read the nodes, or run in the background.'
+    : '';
 
 const undecidedCase = (run: RunResult, context: Context, isTold: boolean): Case => ({
   status: 'unknown',

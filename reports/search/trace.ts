@@ -5,6 +5,7 @@ import { truncate } from '../../harness/core/measure/format.ts';
 import { type Interval, injectedFaults } from '../../harness/core/measure/phases.ts';
 import type { History, Nanos, NodeId, Operation } from '../../harness/core/model/types.ts';
 import type { Anomaly } from '../../harness/core/model/verdict.ts';
+import { lastingEffects } from '../../harness/core/search/lasting.ts';
 import { type LeadUp, leadUpOf, startOfEvidence } from '../../harness/core/search/lead-up.ts';
 import { isOutage } from '../../harness/core/test/anomalies.ts';
 import type { NodeStacks } from '../../harness/core/trace/stacks.ts';
@@ -80,6 +81,7 @@ export function caseTrace(run: ToldRun): CaseTrace {
     to,
     rows,
     remarks: [
+      ...lastingEffects(history, leadUp.at, (time) => time >= (leadUp.rounds[0]?.from ?? 0)).map(visible),
       ...(run.anomaly === undefined ? [] : leadUp.remarks.map(visible)),
       ...(leftOut > 0 ? [`The evidence has ${leftOut} more operations between these.`] : []),
       ...(omissions.some(({ kind }) => kind === 'log line')

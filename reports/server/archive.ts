@@ -7,6 +7,7 @@ import type { WorstValue } from '../../harness/core/nights/model.ts';
 import { worstValuesOf } from '../../harness/core/nights/night.ts';
 import { errorMessage } from '../../harness/core/util/errors.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
+import { assignments } from '../../harness/core/util/shell.ts';
 import type { SuiteResult } from '../../targets/catalogue/results.ts';
 import { displayStatus, findingSentence, pageName, resultKey, totalsOf } from '../model.ts';
 import { amountText, sparkline } from '../nights/changes.ts';
@@ -106,7 +107,7 @@ function summarized(idOf: (suite?: SuiteResult) => string, folder: string, read:
       interrupted: suite.interrupted,
       milliseconds: suite.milliseconds,
       version: suite.version,
-      command: suite.environment.command ?? '',
+      command: commandOf(suite),
       statuses: [...statuses],
       hasPage: existsSync(join(folder, 'index.html')),
       results: suite.findings.map((finding) => ({
@@ -119,6 +120,12 @@ function summarized(idOf: (suite?: SuiteResult) => string, folder: string, read:
       })),
     },
   };
+}
+
+/** Two runs of one command may differ only in their variables. */
+function commandOf({ findings, environment }: SuiteResult): string {
+  const variables = findings.flatMap(({ provenance = {}, folder }) => assignments(provenance, folder));
+  return [...new Set(variables), environment.command ?? ''].join(' ');
 }
 
 /** The run list is polled and shows only totals, so omit the results of each pattern. */

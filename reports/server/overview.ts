@@ -98,5 +98,5 @@ export function changesBetween(before: RunSummary, after: RunSummary): Change[] 
   });
 }
 
-/** The time in a run id, in UTC: `2026-12-21 08:58`. Other ids are returned unchanged. */
-export const dateOf = (id: string): string => id.replace(/^(\d{4}-\d\d-\d\d)-(\d\d)(\d\d)\d\d-.*$/, '$1 $2:$3');
+/** The time in a run id, in UTC: `2026-12-21 08:58:07`. Other ids are returned unchanged. */
+export const dateOf = (id: string): string => id.replace(/^(\d{4}-\d\d-\d\d)-(\d\d)(\d\d)(\d\d)-.*$/, '$1 $2:$3:$4');

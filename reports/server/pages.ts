@@ -145,7 +145,7 @@ export function ComparePage({ before, after }: { before: Compared; after: Compar
   const sides = [before, after];
   const name = ({ id, summary }: Compared): VNode | string =>
     summary.hasPage ? (html`<a href=${reportOf(id, 'index.html')}>${dateOf(id)}</a>` as VNode) : dateOf(id);
-  const heads = ['', ...sides.map(({ id }) => dateOf(id))];
+  const heads = ['', `before: ${dateOf(before.id)}`, `after: ${dateOf(after.id)}`];
   const table = (label: string, listed: readonly Change[]): VNode =>
     html`<${Table} label=${label} heads=${heads}>${listed.map(
       (change) => html`<tr><th scope="row"><code>${change.pattern}</code></th>

@@ -64,11 +64,11 @@ async function ask(
 it('lists past runs, newest first, and when a pattern started failing', async () => {
   const { text } = await ask('/');
   expect([...text.matchAll(/index\.html">(.*?)<\/a>/g)].map(([, date]) => date)).toEqual([
-    '2026-12-21 02:00',
-    '2026-12-20 02:00',
-    '2026-12-19 02:00',
+    '2026-12-21 02:00:00',
+    '2026-12-20 02:00:00',
+    '2026-12-19 02:00:00',
   ]);
-  expect(text).toContain('FAIL (regressed) since 2026-12-20 02:00 (2 runs); before that PASS (reproduced)');
+  expect(text).toContain('FAIL (regressed) since 2026-12-20 02:00:00 (2 runs); before that PASS (reproduced)');
 });
 
 it("links a run's report once it is written, after the result", async () => {
@@ -90,7 +90,12 @@ it('lists, serves and compares a run that was stored with --results, and nothing
   writeFileSync(join(folder, 'ci', 'result.json'), '{"of":"another program"}');
   const { text } = await ask('/');
   const links = [...text.matchAll(/href="\.([^"]*)\/index\.html">(.*?)<\/a>/g)];
-  expect(links.map(([, , date]) => date?.slice(8))).toEqual(['21 02:00', '20 12:00', '20 02:00', '19 02:00']);
+  expect(links.map(([, , date]) => date?.slice(8))).toEqual([
+    '21 02:00:00',
+    '20 12:00:00',
+    '20 02:00:00',
+    '19 02:00:00',
+  ]);
   expect(text).toContain('(in ci/report)');
   const path = links[1]?.[1] ?? '';
   expect((await ask(`${path}/index.html`)).status).toBe(200);
@@ -103,6 +108,7 @@ it('lists, serves and compares a run that was stored with --results, and nothing
 it('compares two runs, changes first', async () => {
   const { text } = await ask(`/compare?before=${ids[0]}&after=${ids[1]}`);
   expect(text).toContain('The result changed for 1 of 1 pattern.');
+  expect(text).toMatch(/before: 2026-12-19 02:00:00.*after: 2026-12-20/);
   expect(text.indexOf('<h2>Changed</h2>')).toBeGreaterThan(0);
   expect((await ask(`/compare?before=${ids[1]}&after=${ids[2]}`)).text).toContain('has the same result in both runs');
   expect((await ask('/compare?before=..&after=x')).status).toBe(404);
@@ -124,6 +130,7 @@ it('shows a run in progress only while its process is alive', async () => {
 
 it('serves the runs folder, with unknown file types as plain text', async () => {
   expect(await ask(`/runs/${ids[0]}/index.html`)).toMatchObject({ status: 200, type: 'text/html; charset=utf-8' });
+  expect((await ask(`/runs/${ids[0]}/`)).text).toContain('All runs');
   writeFileSync(join(root, ids[0], 'n1.log'), hostileStrings[0]);
   expect(await ask(`/runs/${ids[0]}/n1.log`)).toEqual({
     status: 200,

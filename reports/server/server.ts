@@ -79,7 +79,7 @@ async function respond(
   if (pathname === '/compare') return send(response, comparison(archive, searchParams), method);
   if (pathname === '/favicon.ico') return send(response, noIcon, method);
   if (!pathname.startsWith('/runs/')) return send(response, notFound, method);
-  const path = pathname.slice('/runs/'.length);
+  const path = `${pathname.slice('/runs/'.length)}${pathname.endsWith('/') ? 'index.html' : ''}`;
   const [id = '', ...rest] = path.split('/');
   const other = archive.otherFolder(decodeURIComponent(id));
   const file = await (other === undefined ? fileBelow(root, path) : fileBelow(other, rest.join('/')));

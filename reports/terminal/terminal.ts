@@ -149,13 +149,13 @@ export function createTerminalReporter(options: TerminalOptions): Reporter {
       for (const name of [...(targets?.keys() ?? [])]) printTarget(name);
       for (const line of unpromisedLines(suite)) print(line);
       for (const line of suite.findings.flatMap(codeLines)) print(line);
+      if (!brief) for (const line of costLines(suite.findings, verbose)) print(line);
       const bad = mostUrgentFirst(suite);
       const { configuration } = suite;
       // The answers about a configuration say why it does not start.
       const explained = configuration === undefined || configuration.start.outcome === 'serves' ? bad : [];
       for (const finding of explained) for (const line of failureDetails(finding, suite, paths, chalk)) print(line);
       if (configuration !== undefined) for (const line of configurationLines(configuration, verbose)) print(line);
-      if (!brief) for (const line of costLines(suite.findings, verbose)) print(line);
       for (const line of changeLines(suite)) print(line);
       print('');
       for (const warning of suite.warnings ?? []) print(chalk.yellow(`warning: ${visible(warning)}`));

@@ -55,3 +55,7 @@ export const nemesesOfSearch = ({ changes = [], tolerates }: ServiceKeys): strin
 
 /** What a scenario injects if its `Generation` has `replicas`, besides their crashes. */
 export const nemesesOfReplicas: readonly string[] = nemesesOf(true);
+
+export const moveDescriptions: Readonly<Record<string, string>> = Object.fromEntries(
+  moves.map(({ name, about }) => [name, about]),
+);

@@ -100,7 +100,7 @@ const system = shapeOf<System & ComposeSystem>({
   isHeavy: 0,
   recordCalls: 0,
   holdsOutput: 0,
-  groups: 0,
+  groups: checkedElsewhere,
   survivesPowerLoss: 0,
   isolated: 0,
   stubs: checkedElsewhere,

@@ -41,7 +41,7 @@ export function scenarioOf(workloads: readonly string[]): Shape {
     rules: 0,
     faults: faultPlan,
     steps: checkedElsewhere,
-    costs: 0,
+    costs: checkedElsewhere,
     liveness: limit,
     recoverWithin: 0,
     failover: 0,

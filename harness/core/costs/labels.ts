@@ -1,6 +1,6 @@
 /** Names the rows of the costs. Nights are compared by these names. */
 
-import type { Cause, Costs, FaultClass, HitRole } from './model.ts';
+import type { Cause, Costs, HitRole } from './model.ts';
 
 /** What happens to the nodes, in the singular and in the plural. */
 const predicates: Readonly<Record<string, readonly [one: string, several: string]>> = {
@@ -13,7 +13,7 @@ const predicates: Readonly<Record<string, readonly [one: string, several: string
   wipe: ['loses its disk', 'lose their disks'],
   'bit-flip': ['has flipped bits', 'have flipped bits'],
   'cut-short': ['has a truncated file', 'have a truncated file'],
-  'crash-point': ['crashes at a file operation', 'crash at a file operation'],
+  'crash-point': ['crashes during I/O', 'crash during I/O'],
   'kill-process': ['loses a process', 'lose a process'],
   'pause-process': ['has a paused process', 'have a paused process'],
   'disk-full': ['has a full disk', 'have full disks'],
@@ -28,12 +28,9 @@ const predicates: Readonly<Record<string, readonly [one: string, several: string
   reset: ['loses connections', 'lose connections'],
 };
 
-const classNames: Readonly<Record<FaultClass, string>> = {
-  crash: 'crashes',
-  network: 'network',
-  machine: 'pauses or disks',
-  hook: 'hooks',
-};
+/** Such as `a node gets packets late`. Undefined for a nemesis that only has its name. */
+export const describeNemesis = (nemesis: string): string | undefined =>
+  Object.hasOwn(predicates, nemesis) ? `a node ${predicates[nemesis]?.[0]}` : undefined;
 
 /** Such as `primary is cut off`. */
 export function labelOfCause(cause: Cause, leader: Costs['leaderName']): string {
@@ -48,7 +45,7 @@ export function labelOfCause(cause: Cause, leader: Costs['leaderName']): string 
     case 'hook':
       return `\`${cause.action}\` is called`;
     case 'overlap':
-      return `overlap${cause.hitsLeader ? ` at ${leader}` : ''}: ${cause.classes.map((name) => classNames[name]).join(', ')}`;
+      return `overlap${cause.hitsLeader ? ` at ${leader}` : ''}: ${cause.classes.join(' + ')}`;
     case 'unknown':
       return 'one of several earlier faults';
     case 'none':

@@ -24,7 +24,7 @@ const kinds = [
   { label: 'leader is killed', faults: [['kill', 'n1']] },
   { label: 'follower is paused', faults: [['pause', 'n2']] },
   {
-    label: 'overlap at leader: crashes, pauses or disks',
+    label: 'overlap at leader: crash + machine',
     faults: [
       ['pause', 'n3'],
       ['power', 'n1'],
@@ -54,6 +54,7 @@ function historyOf(
     operations: operations.map((operation, index) => ({ ...operation, index, process: 0 })),
     faults: faults.map((fault) => ({ options: {}, ...fault })),
     observations: [{ at: 0, node: 'n1', leads: { term: 1 } }],
+    events: [],
     endedAt: 340 * second,
   } as unknown as History;
 }
@@ -174,8 +175,8 @@ it('an outage is not taken to last through a time without requests', () => {
 it('a fault during the outage of a healed one is an overlap, and an outage that outlasts the run has no margin', () => {
   const faults = [fault('kill', 'n1', 1, 2), fault('stop', 'n2', 6, 7)];
   const rows = rowsOf(measure(historyOf(1, [...served(0, 3), ...refused(3, 20)], faults)));
-  expect(Object.keys(rows).sort()).toEqual(['no fault', 'overlap at leader: crashes']);
-  expect(rows['overlap at leader: crashes']?.writes.longest).toEqual({
+  expect(Object.keys(rows).sort()).toEqual(['no fault', 'overlap at leader: crash']);
+  expect(rows['overlap at leader: crash']?.writes.longest).toEqual({
     value: expect.any(Number),
     at: second,
     seed: 1,
@@ -194,4 +195,11 @@ it('a loss has no cause if two faults came before the next read', () => {
   const [write, read] = [history.operations[0], history.operations.at(-1)] as [Operation, Operation];
   const losing = Object.entries(rowsOf(measure(history, [{ write, read }]))).filter(([, row]) => row.lostWrites.total);
   expect(losing.map(([label]) => label)).toEqual(['one of several earlier faults']);
+});
+
+it('a reset that only ends the backoff after a partition is no overlap', () => {
+  const faults = [fault('partition', 'n1', 1, 5), { ...fault('reset', 'n1', 6, 6), id: 7 }];
+  const history = historyOf(1, [...served(0, 1), ...refused(1, 7), ...served(7, 8)], faults);
+  const events = [{ at: 6 * second, node: '?', kind: 'note', name: 'remedy', data: [7] } as const];
+  expect(measure({ ...history, events }).rows.map(({ cause }) => cause.kind)).toEqual(['fault', 'none']);
 });

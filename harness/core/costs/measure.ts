@@ -4,7 +4,7 @@ import { maxBy } from 'es-toolkit';
 import { isApplication } from '../measure/application.ts';
 import { latencyOf } from '../measure/latency.ts';
 import { isAnswered, succeeded } from '../measure/outcomes.ts';
-import { type Interval, injectedFaults } from '../measure/phases.ts';
+import { disturbingFaults, type Interval } from '../measure/phases.ts';
 import { hookFault } from '../model/steps.ts';
 import type { Fault, History, Nanos, NodeId } from '../model/types.ts';
 import { groupBy } from '../util/groups.ts';
@@ -24,7 +24,7 @@ import {
   type Service,
   type Tally,
 } from './model.ts';
-import { longestSilence, type Outage, outagesIn, type Requests, requestsOf } from './outages.ts';
+import { longestSilence, type Outage, outagesIn, type Requests, requestsOf, shortestOutage } from './outages.ts';
 
 export interface MeasuredRun extends Pick<Topology, 'groups'> {
   readonly history: History;
@@ -42,7 +42,7 @@ export function costsOf(run: MeasuredRun): Costs {
   const { seed, nodes } = history.header;
   const isRemedy = ({ nemesis, options }: Fault): boolean =>
     nemesis === hookFault && view.remedies?.includes(String(options.action)) === true;
-  const faults = injectedFaults(history).filter((fault) => !isRemedy(fault));
+  const faults = disturbingFaults(history).filter((fault) => !isRemedy(fault));
   const [writes, reads] = [trafficOf('write', faults, run), trafficOf('read', faults, run)];
   const proofs = writes.served.length > 0 ? writes : reads;
   const incidents = incidentsOf(faults, proofs, [...writes.outages, ...reads.outages], history.endedAt);
@@ -118,7 +118,7 @@ function longestIn(
   const { from: at, healedAt } = incident;
   const lengthOf = ({ from, to }: Interval): Nanos => to - Math.max(from, at);
   const longest = maxBy(outages, lengthOf);
-  if (longest !== undefined) {
+  if (longest !== undefined && lengthOf(longest) >= shortestOutage) {
     const value = lengthOf(longest);
     const margin = lengthOf(longest.between) - value;
     return Number.isFinite(margin) ? { value, at, margin } : { value, at };

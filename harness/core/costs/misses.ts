@@ -62,7 +62,9 @@ export function culpritsOfLosses(
     const lastSeen = later.findLast((one) => shows(one, write));
     const since = (lastSeen ?? write).calledAt;
     const [first, second] = incidents.filter(({ from, recoveredAt }) => recoveredAt >= since && from <= endOf(read));
-    if (first === undefined || second === undefined) return first ?? 'none';
+    // A service that takes writes again may still lose them, as when a former primary has not yet been demoted.
+    if (first === undefined) return incidents.findLast(({ from }) => from <= since) ?? 'none';
+    if (second === undefined) return first;
     const wasGoneBetween = later.some(({ calledAt }) => calledAt >= first.recoveredAt && calledAt < second.from);
     // A transaction has no key, so nothing shows whether it has looked for the write.
     return wasGoneBetween && write.action !== 'txn' ? first : 'unknown';

@@ -30,8 +30,8 @@ export interface Outage extends Interval {
 
 /** A success that took this long has waited for the service. */
 export const slowAnswer: Nanos = 250e6;
-/** A shorter time between two successes is no outage. */
-const shortestOutage: Nanos = 100e6;
+/** A shorter time without a success is no outage. */
+export const shortestOutage: Nanos = 100e6;
 /** An outage is not taken to go on through a silence that is longer than both of these. */
 export const longestSilence = { time: 1e9, share: 0.25 };
 
@@ -66,7 +66,7 @@ export function outagesIn({ returns, unserved }: Requests, mustFail: (time: Inte
     const waits = open.map((wait) => within(wait, between));
     const shown = stretchesOf(waits).flatMap((stretch) => provenBy(stretch, mustFail(spanOf(stretch))) ?? []);
     const longest = maxBy(shown, ({ from, to }) => to - from);
-    if (longest !== undefined) outages.push({ ...longest, between });
+    if (longest !== undefined && longest.to - longest.from >= shortestOutage) outages.push({ ...longest, between });
   }
   return outages;
 }

@@ -1,7 +1,7 @@
 /** Turns the notes of the recovery check (`harness/run/recovery`) into anomalies. */
 
 import { identityOfCrash } from '../exemptions/fatal-exits.ts';
-import { onlyReads } from '../model/effects.ts';
+import { effectIn, onlyReads } from '../model/effects.ts';
 import {
   type History,
   type JsonObject,
@@ -12,8 +12,8 @@ import {
   type Requests,
 } from '../model/types.ts';
 import type { Anomaly } from '../model/verdict.ts';
-import { formatCount, formatDuration, truncate } from './format.ts';
-import { isOk, succeeded } from './outcomes.ts';
+import { counted, formatCount, formatDuration, truncate } from './format.ts';
+import { hasErrorKind, isOk, succeeded } from './outcomes.ts';
 import { injectedFaults, lastHealAt } from './phases.ts';
 
 export const recoveryAnomalies = (history: History): Anomaly[] =>
@@ -56,10 +56,21 @@ function anomalyOf(failure: NoRecovery, history: History): Anomaly {
   const lastSuccess = Math.max(0, calls.findLastIndex(isConflict ? isOk : succeeded));
   return {
     name,
-    because: `${title}: ${describe(failure)} no longer succeeds ${place} (${differingErrors(calls.slice(lastSuccess + 1)) ?? error}). ${faults}, and at the end all ${formatCount(attempts)} attempts failed, for ${formatDuration(waited)}.`,
+    because: `${title}: ${describe(failure)} no longer succeeds ${place} (${differingErrors(calls.slice(lastSuccess + 1)) ?? error}). ${faults}, and at the end all ${formatCount(attempts)} attempts failed, for ${formatDuration(waited)}.${lossOfAll(history)}`,
     operations: calls.slice(lastSuccess, lastSuccess + 1 + citedFailures).map(({ index }) => index),
     at: hadFault ? at : history.endedAt,
   };
+}
+
+/** A service that has lost its stream or its table answers with errors, so no read shows what is missing. */
+function lossOfAll(history: History): string {
+  const healedAt = lastHealAt(history);
+  const reads = history.operations.filter((one) => one.calledAt >= healedAt && onlyReads({}, one));
+  const isRefusal = ({ completion }: Operation): boolean =>
+    !hasErrorKind(completion, 'timeout') && !hasErrorKind(completion, 'unreachable');
+  const writes = history.operations.filter((one) => isOk(one) && effectIn({}, one) === 'write').length;
+  if (healedAt === 0 || writes === 0 || reads.some(isOk) || !reads.some(isRefusal)) return '';
+  return ` Each read since then has failed, so all of the data may be lost (${counted(writes, 'acknowledged write')}).`;
 }
 
 /** Gives each node's last error, unless they are the same. The refusals of followers would outnumber the error of their leader. */

@@ -17,6 +17,16 @@ export type Phase = 'baseline' | 'faults' | 'after';
 export const injectedFaults = ({ faults }: Pick<History, 'faults'>): Fault[] =>
   faults.filter(({ skipped }) => skipped === undefined);
 
+/** The note that lists the faults which only served to heal others, such as a reset of connections that back off. Data: their IDs. */
+export const remedyNote = 'remedy';
+
+/** The injected faults that were meant to disturb the service. */
+export function disturbingFaults(history: Pick<History, 'faults' | 'events'>): Fault[] {
+  const notes = history.events.filter(({ kind, name }) => kind === 'note' && name === remedyNote);
+  const remedies = new Set(notes.flatMap(({ data }) => data as number[]));
+  return injectedFaults(history).filter(({ id }) => !remedies.has(id));
+}
+
 /** When the baseline ends. Infinite if no fault was injected. */
 export const firstFaultAt = (history: Pick<History, 'faults'>): Nanos =>
   Math.min(...injectedFaults(history).map(({ from }) => from));

@@ -29,6 +29,8 @@ export interface Steps {
   readonly hasEpisodes?: true;
   /** For shrinking the rounds of those episodes. */
   readonly smallerMoves?: SmallerMoves;
+  /** What each move of those episodes does, by its name. */
+  readonly moveDescriptions?: Readonly<Record<string, string>>;
   /** The workload sends nothing by itself. `run` asks `StepControls.workload` for each operation. */
   readonly pacesWorkload?: true;
   /** `run` may wait for production times, such as a day. See `StepControls.skipsIdleTime`. */

@@ -55,6 +55,7 @@ const labels: { readonly [Name in Heading]: Labels<CountedItems[Name]> } = {
 };
 
 export interface LabelledCount {
+  readonly heading: Heading;
   readonly title: string;
   readonly prefix: string;
   readonly label: string;
@@ -67,7 +68,7 @@ export function labelledCounts(counts: SearchCounts, headings = Object.keys(labe
     const { title, prefix = '', items = {}, isCode }: Labels<string> = labels[heading];
     return Object.entries(itemsUnder(counts, heading)).map(([item, count]) => {
       const plain = isCode ? `\`${item}\`` : item;
-      return { title, prefix, label: Object.hasOwn(items, item) ? String(items[item]) : plain, count };
+      return { heading, title, prefix, label: Object.hasOwn(items, item) ? String(items[item]) : plain, count };
     });
   });
 }

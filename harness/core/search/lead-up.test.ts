@@ -57,3 +57,20 @@ test('the text leaves out the middle of a long lead-up', () => {
   const titles = reproductionOf(...lossAt(1150, [kill]), []).filter((line) => line.startsWith('Round'));
   expect(titles.map((title) => /\d+( to \d+)?/.exec(title)?.[0])).toEqual(['3', '4', '5 to 10', '11', '12']);
 });
+
+test('it names the faults of rounds that it does not tell, and the release of each node', () => {
+  const faults = [fault('power', ['n1', 'n2'], 110, 120), fault('kill', ['n3'], 650, 660), kill];
+  const [history, ...rest] = lossAt(1150, faults);
+  const events = [...history.events, note('?', 'release', { node: 'n2', isNew: true }, 20)];
+  const lines = reproductionOf({ ...history, events }, ...rest, []);
+  expect(lines.slice(-3)).toEqual([
+    'Before it showed, a node lost power: n1, n2 at 0.110 s.',
+    'Before it showed, a node was killed: n3 at 0.650 s.',
+    expect.stringMatching(/^Releases: n1 old, n2 new since 0.020 s, n3 old/),
+  ]);
+});
+
+test('a step that was told at its end has the time of its start', () => {
+  const { rounds } = leadUpOf(...lossAt(450, [kill], { text: 'Now a failover begins.', at: milliseconds(205) }));
+  expect(rounds[0]?.steps[0]?.at).toBe(milliseconds(205));
+});

@@ -1,10 +1,12 @@
 /** The steps that led to a violation in a run with stored rounds. The terminal and the report both tell them. */
+
 import { formatDuration, truncate } from '../measure/format.ts';
 import { isOk } from '../measure/outcomes.ts';
 import { injectedFaults } from '../measure/phases.ts';
 import { hookFault } from '../model/steps.ts';
 import type { History, Nanos, Operation } from '../model/types.ts';
 import type { Anomaly } from '../model/verdict.ts';
+import { releasesAt } from './lasting.ts';
 import type { Round } from './round.ts';
 import { type ToldStep, toldSteps } from './told-steps.ts';
 
@@ -52,7 +54,7 @@ export function leadUpOf(history: History, played: readonly PlayedRound[], anoma
       const own = steps.filter((step) => one.from <= step.at && step.at < end);
       return { number: one.number, from: one.from, title: titleOf(one), steps: own };
     }),
-    remarks: hadFault ? [] : ['The failure needs no fault: none was injected before it.'],
+    remarks: hadFault ? releasesAt(history, at) : ['The failure needs no fault: none was injected before it.'],
     aftermath: laterReads(history, anomaly),
   };
 }
@@ -98,10 +100,10 @@ function laterReads({ operations }: History, { name, at, operations: proof }: An
   const reads = overwrite < 0 ? later : later.slice(0, overwrite);
   if (reads.length === 0) return [];
   const other = reads.find((read) => outputOf(read) !== outputOf(stale));
-  if (other !== undefined)
-    return [
-      `After ${formatDuration(other.calledAt - at)}, a read at ${other.node} returned ${truncate(outputOf(other), 40)}.`,
-    ];
+  if (other !== undefined) {
+    const when = other.calledAt - at < 1e6 ? 'Right afterwards' : `After ${formatDuration(other.calledAt - at)}`;
+    return [`${when}, a read at ${other.node} returned ${truncate(outputOf(other), 40)}.`];
+  }
   return [
     `Every later read${overwrite < 0 ? '' : ' before the next write'} returned the same, so the write may be lost.`,
   ];

@@ -1,8 +1,10 @@
 /** The lead-up to a failure as lines of text, with each node's state and last lines of log. */
+
 import { counted, formatDuration, truncate, visible } from '../measure/format.ts';
 import type { History, Nanos, NodeId } from '../model/types.ts';
 import type { Anomaly } from '../model/verdict.ts';
 import type { LogLine } from '../trace/trace.ts';
+import { lastingEffects } from './lasting.ts';
 import { leadUpOf, type PlayedRound, type ToldRound } from './lead-up.ts';
 
 /** Of a longer lead-up, only this many rounds are told at its start and at its end. */
@@ -22,14 +24,25 @@ export function reproductionOf(
   return [
     ...(rounds.length > 0 ? linesOfRounds(rounds) : ['Before the first step:']),
     stepLine('✕', at, [`The violation shows (${anomaly.name}).`, ...aftermath].join(' ')),
+    ...lastingEffects(history, at, (time) => isToldAt(rounds, time)),
     ...remarks,
     ...nodeLines(history, at, logs),
   ].map(visible);
 }
 
-function linesOfRounds(rounds: readonly ToldRound[]): string[] {
+function leftOutOf(rounds: readonly ToldRound[]): readonly ToldRound[] {
   const middle = rounds.slice(roundsAtEachEnd, -roundsAtEachEnd);
-  if (middle.length <= 1) return rounds.flatMap(linesOfRound);
+  return middle.length > 1 ? middle : [];
+}
+
+function isToldAt(rounds: readonly ToldRound[], time: Nanos): boolean {
+  const round = rounds.findLast(({ from }) => from <= time);
+  return round !== undefined && !leftOutOf(rounds).includes(round);
+}
+
+function linesOfRounds(rounds: readonly ToldRound[]): string[] {
+  const middle = leftOutOf(rounds);
+  if (middle.length === 0) return rounds.flatMap(linesOfRound);
   const steps = counted(middle.flatMap((round) => round.steps).length, 'step');
   return [
     ...rounds.slice(0, roundsAtEachEnd).flatMap(linesOfRound),

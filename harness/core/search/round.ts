@@ -91,8 +91,18 @@ export interface CheaperMove {
 export const stepNote = 'step';
 
 export type StepNote = {
+  /** When the step began, if it is told only at its end. */
+  readonly at?: number;
   /** A sentence for a person. */
   readonly text: string;
   /** The hook that it calls at once. */
   readonly hook?: string;
 };
+
+/** The note that a node has started from another release. Data: a `ReleaseNote`. */
+export const releaseNote = 'release';
+
+export type ReleaseNote = { readonly node: string; readonly isNew: boolean };
+
+/** The note that a node has got a new container. Data: `{ node, getsNewAddress }`. */
+export const recreationNote = 'recreated';

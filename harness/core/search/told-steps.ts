@@ -21,7 +21,7 @@ const callDelay = milliseconds(5);
 /** The hooks that were called in the background between two steps count as a step too, since a failure may need them. */
 export function toldSteps(history: History): ToldStep[] {
   const notes = history.events.filter(({ kind, name }) => kind === 'note' && name === stepNote);
-  const written = notes.map(({ at, data }) => ({ at, text: (data as StepNote).text }));
+  const written = notes.map(({ at, data }) => ({ at: (data as StepNote).at ?? at, text: (data as StepNote).text }));
   const inBackground = injectedFaults(history).filter((fault) => isHookInBackground(fault, notes));
   const stretches = groupsOf(inBackground, ({ from }) => String(notes.findLastIndex(({ at }) => at <= from)));
   const ofHooks = stretches.map((calls) => ({ at: calls[0].from, text: describeCalls(calls) }));

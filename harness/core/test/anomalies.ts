@@ -27,3 +27,7 @@ export const isHang = (name: string): boolean => isAmong(hangs, name);
 
 /** Its group, which includes itself. */
 export const relatedTo = (name: string): readonly string[] => related.find((names) => isAmong(names, name)) ?? [name];
+
+/** Its operations only show what the nodes did, and none of them is wrong. */
+export const isOfNodes = (name: string): boolean =>
+  isAmong(['split-brain', 'node-crashed'] satisfies AnomalyName[], name);

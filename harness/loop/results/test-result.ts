@@ -30,7 +30,8 @@ export function resultOf(runs: TestRuns, context: TestContext, otherConcerns: re
   const isContinued = verified.failed.some(({ earlyEnd }) => earlyEnd?.nextEpisode !== undefined);
   const repeated = context.repeated === true || sweep !== undefined || isContinued;
   const circumstances = { ...context, interrupted, repeated, ...defined({ error }) };
-  const unwitnessed = missingWitnesses(runs, context);
+  const witnesses = neededWitnesses(runs, context);
+  const unwitnessed = context.isShard ? [] : concernsOfWitnesses(witnesses ?? []);
   const { outcome, cause } = decide([
     ...otherConcerns,
     ...(search ? concernsOfTrials(test, search, shown, circumstances) : concernsOfSeeds(test, verified, circumstances)),
@@ -55,7 +56,7 @@ export function resultOf(runs: TestRuns, context: TestContext, otherConcerns: re
   const caveats = search === undefined ? (verified.caveats ?? []) : [];
   const otherCaveats = caveats.filter((caveat) => !caveatsOf(shown?.verdicts).includes(caveat));
   const mayBeKnown = known !== undefined && sweep === undefined && verified.failed.length > 0;
-  const { tried, operations, faults, violations, exemptions, witnesses, leastServed, measurements, costs } = verified;
+  const { tried, operations, faults, violations, exemptions, leastServed, measurements, costs } = verified;
   return {
     test,
     ...conclusion,
@@ -81,8 +82,7 @@ export function resultOf(runs: TestRuns, context: TestContext, otherConcerns: re
 }
 
 /** A steps file, a replay and a shrunk run play rounds that are given, and need only the witnesses of their own faults. */
-function missingWitnesses({ search, verified: { witnesses = [] } }: TestRuns, context: TestContext): Concern[] {
-  if (context.isShard) return [];
+function neededWitnesses({ search, verified: { witnesses } }: TestRuns, context: TestContext): TestResult['witnesses'] {
   const drawsRounds = context.single !== true && search?.storedNemeses === undefined;
-  return concernsOfWitnesses(witnesses.filter(({ isOfSearch }) => drawsRounds || !isOfSearch));
+  return witnesses?.filter(({ isOfSearch, seen }) => drawsRounds || !isOfSearch || seen > 0);
 }

@@ -5,7 +5,7 @@ import { caveatsIn } from '../../core/faults/caveats.ts';
 import { clientErrorNote, malfunctionNote, stoppedNote, unsimulatedNote } from '../../core/faults/malfunction.ts';
 import { episodesOf } from '../../core/measure/episodes.ts';
 import { isOk } from '../../core/measure/outcomes.ts';
-import { injectedFaults } from '../../core/measure/phases.ts';
+import { disturbingFaults } from '../../core/measure/phases.ts';
 import { goalsIn, whyNoSituation } from '../../core/measure/situation.ts';
 import { type RunResult, whyInconclusive } from '../../core/model/finding.ts';
 import { hookFault } from '../../core/model/steps.ts';
@@ -70,7 +70,7 @@ function totalsOf(run: RunResult, history: History): TrialTotals {
 }
 
 export const nemesesIn = (history: History): string[] =>
-  [...new Set(injectedFaults(history).map(({ nemesis }) => nemesis))].filter((name) => name !== hookFault);
+  [...new Set(disturbingFaults(history).map(({ nemesis }) => nemesis))].filter((name) => name !== hookFault);
 
 /** A known violation must not hide that its trial was stopped, or that a later violation was not counted. */
 function whyPartlyUndecided({ verdicts }: RunResult, history: History): string | undefined {

@@ -23,11 +23,11 @@ interface Request {
   readonly trialMs?: number | undefined;
 }
 
-/** Each worker gets the time for this many trials, within these bounds. */
+/** Each worker gets the time for this many trials since a candidate last had fewer steps. All of it has an upper bound. */
 const defaultLimit = { trials: 12, leastMs: 90_000, mostMs: 900_000 };
 
-const defaultLimitMs = (trialMs: number): number =>
-  Math.min(defaultLimit.mostMs, Math.max(defaultLimit.leastMs, defaultLimit.trials * trialMs));
+const defaultLimitMs = (trialMs: number, gainedAtMs: number): number =>
+  Math.min(defaultLimit.mostMs, gainedAtMs + Math.max(defaultLimit.leastMs, defaultLimit.trials * trialMs));
 
 /** Returns the smallest failing run, or undefined if the history has no rounds that fail again. An interruption keeps the smallest run so far. */
 export async function shrinkBySteps(
@@ -49,8 +49,10 @@ export async function shrinkBySteps(
   const startedAt = performance.now();
   const elapsedMs = (): number => Math.round(performance.now() - startedAt);
   let costMs = trialMs;
+  let lastGain = { atMs: 0, steps: countSteps(stored) };
   function leftMs(): number {
-    const limit = shrinkFor === undefined ? defaultLimitMs(costMs ?? Number.POSITIVE_INFINITY) : shrinkFor / 1e6;
+    const limit =
+      shrinkFor === undefined ? defaultLimitMs(costMs ?? Number.POSITIVE_INFINITY, lastGain.atMs) : shrinkFor / 1e6;
     return Math.max(0, Math.round(limit) - elapsedMs());
   }
 
@@ -74,8 +76,9 @@ export async function shrinkBySteps(
     play,
     hasTime: () => leftMs() > 0 && canContinue(session.job),
     progress({ rounds, operations }) {
+      if (countSteps(rounds) < lastGain.steps) lastGain = { atMs: elapsedMs(), steps: countSteps(rounds) };
       const size = `${counted(countSteps(rounds), 'step')} and ${counted(operations, 'operation')}`;
-      job.searching(`shrinking ${failure.anomaly}, at most ${formatDuration(leftMs() * 1e6)} left: ${size}`);
+      job.searching(`shrinking ${failure.anomaly}, ${formatDuration(leftMs() * 1e6)} left: ${size}`);
     },
   });
   if (smallest === undefined) return undefined;

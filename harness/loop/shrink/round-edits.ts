@@ -37,6 +37,12 @@ export const fewerRounds = (rounds: readonly Round[]): Edit[] =>
     return { name: `${round.stream} at ${distance}`, gain: 1, risk: 0.1 / distance ** 2, of: round, change: 'drop' };
   });
 
+/** A cheaper move with this gain saves more than a whole round. */
+const largeGain = 2;
+
+export const fewerFloods = (rounds: readonly Round[], moves?: SmallerMoves): Edit[] =>
+  fewerOperations(rounds, moves).filter(({ gain }) => gain >= largeGain);
+
 /** The typical number of steps that a failure needs. */
 const usualSteps = 2.5;
 

@@ -64,7 +64,7 @@ test('the end is cut in a few runs, even if the failure needs every earlier step
   const seeds: number[] = [];
   const { smallest } = await shrinkRounds(original, {
     ...needing(needed, 1),
-    hasTime: () => seeds.length < 8,
+    hasTime: () => seeds.length < 11,
     async play(rounds, seed) {
       seeds.push(seed);
       return needing(needed, Number(seed === original.seed)).play(rounds, seed);
@@ -85,4 +85,20 @@ test('it ends when nothing helps, or when the time is over', async () => {
     runs: 0,
     finished: false,
   });
+});
+
+test('the first candidate has neither the earlier rounds nor a flood', async () => {
+  const last = { ...roundOf(4), steps: [{ ...stepOf(40), move: { do: 'flood', count: 6000 } }, stepOf(41)] };
+  const candidates: (readonly Round[])[] = [];
+  await shrinkRounds(
+    { ...original, rounds: [roundOf(1), roundOf(2), last] },
+    {
+      ...needing([41], 1),
+      width: 1,
+      smallerMoves,
+      hasTime: () => candidates.length < 1,
+      play: async (rounds) => void candidates.push(rounds),
+    },
+  );
+  expect(candidates[0]?.map(({ steps }) => steps[0]?.move)).toEqual([{ do: 'flood', count: 3 }]);
 });

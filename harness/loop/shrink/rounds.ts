@@ -1,5 +1,5 @@
 /**
- * Shrinks the rounds of a failure. The end is cut first. Any other edit changes all later timings, so a candidate that passes proves
+ * Shrinks the rounds of a failure. The largest cuts come first, because they make all later candidates cheap, and then the end. Any other edit changes all later timings, so a candidate that passes proves
  * little. Each edit therefore has a risk: the probability that it removes something that the failure needs. The risk grows with each
  * passing candidate that has the edit. The next candidate makes the edits with the highest expected gain.
  */
@@ -11,6 +11,7 @@ import {
   applyEdits,
   countSteps,
   type Edit,
+  fewerFloods,
   fewerOperations,
   fewerRounds,
   fewerSteps,
@@ -46,6 +47,8 @@ export interface ShrunkRounds<Found> {
 const short = { steps: 5, operations: 50 };
 /** The assumed probability that a candidate fails if it has all that the failure needs. */
 const recurrence = 0.4;
+/** If this many fail, the failure may need its own timing, which only a cut of the end keeps. */
+const firstLargeCuts = 3;
 /** An edit is no longer tried when its expected gain, in steps, is below this. */
 const minExpectedGain = {
   thorough: { whileLong: 0.0005, onceShort: 0.1 },
@@ -67,10 +70,12 @@ export async function shrinkRounds<Found extends Failing>(
     edits
       .map((edit) => ({ ...edit, risk: risks.get(edit.name) ?? edit.risk }))
       .filter((edit) => expectedGain([edit]) >= least);
-  function nextEdits({ rounds, operations }: Failing): Edit[] {
-    // A candidate with many rounds is slow, so they go first.
-    const ofRounds = worthwhile(fewerRounds(rounds), 0.5);
-    if (ofRounds.length > 0) return mostPromising(ofRounds);
+  const largeCuts = ({ rounds }: Failing): Edit[] =>
+    mostPromising(worthwhile([...fewerRounds(rounds), ...fewerFloods(rounds, smallerMoves)], 0.5));
+  function nextEdits(best: Failing): Edit[] {
+    const { rounds, operations } = best;
+    const large = largeCuts(best);
+    if (large.length > 0) return large;
     const hasManySteps = countSteps(rounds) > short.steps;
     const otherSeed = rounds.slice(-1).map((of): Edit => ({ name: 'seed', gain: 0.5, risk: 0.5, of, change: {} }));
     return mostPromising([
@@ -97,27 +102,33 @@ export async function shrinkRounds<Found extends Failing>(
     else if (best !== base) for (const { name, risk } of edits) risks.set(name, risk / 2);
   }
 
+  /** Resolves to false if the time ran out before the edits did. */
+  async function attemptAll(editsOf: (best: Failing) => Edit[]): Promise<boolean> {
+    const running = new Set<Promise<void>>();
+    while (hasTime()) {
+      const best = smallest ?? original;
+      progress(best);
+      const edits = running.size < width ? editsOf(best) : [];
+      if (edits.length > 0) {
+        const candidate: Promise<void> = attempt(best, edits).finally(() => running.delete(candidate));
+        running.add(candidate);
+      } else if (running.size > 0) await Promise.race(running);
+      else return true;
+    }
+    await Promise.all(running);
+    return false;
+  }
+
+  await attemptAll((best) => (smallest !== undefined || runs < firstLargeCuts ? largeCuts(best) : []));
+  const { rounds: uncut, seed } = smallest ?? original;
   function playOnSameSeed(rounds: readonly Round[]): Promise<Found | undefined> {
     runs++;
     tried.add(JSON.stringify(rounds));
-    return play(rounds, original.seed);
+    return play(rounds, seed);
   }
-  progress(original);
-  smallest = await cutEnd(original.rounds, { width, hasTime, play: playOnSameSeed });
-
-  const running = new Set<Promise<void>>();
-  while (hasTime()) {
-    const best = smallest ?? original;
-    progress(best);
-    const edits = running.size < width ? nextEdits(best) : [];
-    if (edits.length > 0) {
-      const candidate: Promise<void> = attempt(best, edits).finally(() => running.delete(candidate));
-      running.add(candidate);
-    } else if (running.size > 0) await Promise.race(running);
-    else return { smallest, runs, finished: true };
-  }
-  await Promise.all(running);
-  return { smallest, runs, finished: false };
+  smallest = (await cutEnd(uncut, { width, hasTime, play: playOnSameSeed })) ?? smallest;
+  const finished = await attemptAll(nextEdits);
+  return { smallest, runs, finished };
 }
 
 const isSmaller = (a: Failing, b: Failing): boolean =>

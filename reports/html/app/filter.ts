@@ -18,4 +18,9 @@ export function filterIndex(root: HTMLElement): void {
     if (count !== null) count.textContent = words.length === 0 ? '' : `${shown} of ${tiles.length}`;
   };
   input?.addEventListener('input', apply);
+  // After Back, a browser restores the text without an event.
+  addEventListener('pageshow', () => setTimeout(apply));
+  apply();
+  const isServed = location.protocol !== 'file:' && /^\/runs\/[^/]+\/[^/]*$/.test(location.pathname);
+  root.querySelector('#all-runs')?.toggleAttribute('hidden', !isServed);
 }

@@ -1,4 +1,5 @@
 /** A paginated, filterable table of a run's operations. */
+
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
@@ -6,6 +7,7 @@ import { formatCount } from '#harness/core/measure/format';
 import type { Operation } from '#harness/core/model/types';
 import type { RunPage } from '../../run-page.ts';
 import { requestText, resultText } from '../../text.ts';
+import { wrongOperations } from '../view/summary.ts';
 import { operationCells, operationHeads, Table } from '../view/table.ts';
 
 const perPage = 100;
@@ -14,14 +16,18 @@ export function RawData({ run, select }: { run: RunPage; select: (index: number)
   const [filter, setFilter] = useState('');
   const [first, setFirst] = useState(0);
   const operations = run.history?.operations;
-  const words = filter.toLowerCase().split(/\s+/).filter(Boolean);
+  // The space after a number keeps `client 1` from matching client 12, or a 1 anywhere else.
+  const words = (filter.toLowerCase().match(/client \d+|\S+/g) ?? []).map((word) =>
+    /^(client |#)\d+$/.test(word) ? `${word} ` : word,
+  );
   const isFiltered = words.length > 0;
   // Format operations only once a filter is set. Doing it up front would delay the page load.
   const lines = useMemo(() => (isFiltered ? operations?.map(lineOf) : undefined), [operations, isFiltered]);
   if (operations === undefined) return null;
   const matching = operations.filter((_, position) => words.every((word) => lines?.[position]?.includes(word)));
   const shown = matching.slice(first, first + perPage);
-  return html`<details class="raw"><summary>Browse the operations of the ${run.name}</summary>
+  const wrong = wrongOperations(run);
+  return html`<details class="raw"><summary>Filter the operations of the ${run.name}</summary>
     <p><label>Filter <input type="search" value=${filter} onInput=${(event: Event) => {
       setFilter((event.currentTarget as HTMLInputElement).value);
       setFirst(0);
@@ -30,8 +36,8 @@ export function RawData({ run, select }: { run: RunPage; select: (index: number)
       <button disabled=${first + perPage >= matching.length} onClick=${() => setFirst(first + perPage)}>later</button>
       <span class="quiet" role="status"> showing ${formatCount(shown.length === 0 ? 0 : first + 1)}–${formatCount(first + shown.length)} of ${formatCount(matching.length)}${run.totals.operations > operations.length ? ` (the page holds ${formatCount(operations.length)} of ${formatCount(run.totals.operations)})` : ''}</span></p>
     <${Table} label="Operations" heads=${operationHeads}>${shown.map(
-      (operation) => html`<tr key=${operation.index}>
-        <td><button class="link" onClick=${() => select(operation.index)}>${operation.index}</button></td>${operationCells(operation)}</tr>`,
+      (operation) => html`<tr key=${operation.index} class=${wrong.has(operation.index) ? 'wrong' : undefined}>
+        <td>${wrong.has(operation.index) && '✕ '}<button class="link" onClick=${() => select(operation.index)}>${operation.index}</button></td>${operationCells(operation)}</tr>`,
     )}<//>
   </details>` as VNode;
 }

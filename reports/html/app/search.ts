@@ -33,15 +33,21 @@ function startViewer(root: HTMLElement, trace: CaseTrace, prefix: string): void 
   function choose(id: string): void {
     chosen = id;
     history.replaceState(null, '', `${prefix}${id}`);
+    const topOfRow = (): number =>
+      root.querySelector(`.row[data-id="${CSS.escape(id)}"]`)?.getBoundingClientRect().top ?? 0;
+    const before = topOfRow();
     draw();
-    // In one column, the nodes move from row to row, and take the rows below them along.
+    // In one column, the nodes move from row to row, and would take the rows below them along.
+    if (root.querySelector('.wide') === null) scrollBy({ top: topOfRow() - before, behavior: 'instant' });
     root.querySelector('.row:focus')?.scrollIntoView({ block: 'nearest' });
+    if (root.querySelector('.row:focus') !== null) revealNodes(root);
   }
   function followUrl(): void {
     if (!location.hash.startsWith(prefix)) return;
     chosen = location.hash.slice(prefix.length);
     root.closest('details')?.setAttribute('open', '');
     draw();
+    revealNodes(root);
   }
   root.addEventListener('keydown', (event) => {
     const rows = [...root.querySelectorAll<HTMLElement>('.row')];
@@ -58,6 +64,14 @@ function startViewer(root: HTMLElement, trace: CaseTrace, prefix: string): void 
   addEventListener('hashchange', followUrl);
   addEventListener('resize', draw);
   root.closest('details')?.addEventListener('toggle', draw);
+}
+
+/** In pixels: the heading of the nodes, and their first fields. */
+const visiblePart = 240;
+
+function revealNodes(root: HTMLElement): void {
+  const top = root.querySelector('.nodes')?.getBoundingClientRect().top ?? 0;
+  scrollBy({ top: Math.max(0, top + visiblePart - innerHeight), behavior: 'instant' });
 }
 
 /** Scrolls a pane to one of its parts, if that is out of sight. Unlike `scrollIntoView`, it leaves the page where it is. */

@@ -35,13 +35,7 @@ export function EvidenceSections(props: ViewProps & { flaw: FlawPage; several: b
       <${RecoveryTable} run=${run} breakdown=${breakdown} /></section>`
     }
     <section><h2>Checkers${of}</h2>${runs.map((shown) => html`<${Checkers} run=${shown} />`)}</section>
-    <section><h2>Raw data${of}</h2>${runs.map((shown) => html`<${Raw} ...${props} run=${shown} />`)}
-      ${
-        slots.RawData === undefined || run === undefined
-          ? null
-          : html`<${slots.RawData} key=${`${flaw.name}-${run.variant}`} run=${run}
-        select=${(index: number) => props.actions.set({ variant: run.variant, selected: index })} />`
-      }</section>
+    <section><h2>Raw data${of}</h2>${runs.map((shown) => html`<${Raw} ...${props} run=${shown} />`)}</section>
   </div>` as VNode;
 }
 
@@ -72,8 +66,8 @@ function Checkers({ run }: { run: RunPage }): VNode {
     ${assembled(run).map((proof) => html`<p class="quiet">Before the first operation: ${proof}.</p>`)}
     ${run.inconclusiveReasons.map((reason) => html`<p>Inconclusive: ${reason}</p>`)}
     <ul class="plain">${run.verdicts.map(
-      ({ checker, valid, summary, anomalies, details }) => html`<li>
-      <span class=${`validity ${valid}`}><span aria-hidden="true">${validityGlyphs[valid]}</span> ${validityLabels[valid]}</span> <b>${checker}</b>: ${summary}
+      ({ checker, valid, isSkipped, summary, anomalies, details }) => html`<li>
+      ${isSkipped ? html`<span class="validity quiet">SKIPPED</span>` : html`<span class=${`validity ${valid}`}><span aria-hidden="true">${validityGlyphs[valid]}</span> ${validityLabels[valid]}</span>`} <b>${checker}</b>: ${summary}
       ${
         anomalies.length > 1
           ? html`<details><summary>${counted(anomalies.length, 'anomaly', 'anomalies')}</summary>

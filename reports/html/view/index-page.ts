@@ -43,7 +43,7 @@ export function IndexPage({ suite, mutations }: { suite: SuiteResult; mutations:
     html`<section class="mechanism"><h2>${title}</h2><ul class="tiles">${findings.flatMap((finding) => tilesOf(finding, suite))}</ul></section>` as VNode;
   return html`<main class="static index">
     <header class=${`verdict ${statusClass(worst)}`}>
-      <p class="crumb">pitchpole ${suite.version}, run ${suite.id}</p>
+      <p class="crumb">pitchpole ${suite.version}, run ${suite.id} <a id="all-runs" href="../../" hidden>All runs</a></p>
       <h1><span class="word"><span aria-hidden="true">${statusGlyph(worst)}</span> ${outcomesText(totals.statuses) || 'nothing was run'}</span></h1>
       ${suite.interrupted ? html`<p class="sentence">Interrupted: these are the results so far.</p>` : null}
       ${[...gaps, ...linesBesideKnown(suite.findings).map(sentence)].map((gap) => html`<p class="sentence">${withCode(gap)}</p>`)}
@@ -85,7 +85,9 @@ function factsOf(suite: SuiteResult): (readonly [name: string, value: string])[]
   const never = marks.filter((mark) => mark.runs === 0).length;
   return [
     ['patterns', `${formatCount(suite.findings.length)} in ${suite.world === 'sim' ? 'the simulator' : suite.world}`],
-    ['seeds', `${formatCount(suite.seeds)}, starting at ${seedText(suite.baseSeed)}`],
+    suite.asked?.search === undefined
+      ? ['seeds', `${formatCount(suite.seeds)}, starting at ${seedText(suite.baseSeed)}`]
+      : ['search', `${durationText(suite.asked.search)}, starting at seed ${seedText(suite.baseSeed)}`],
     ['runs', formatCount(runs)],
     ['operations', formatCount(operations)],
     ['faults injected', faults === 0 ? 'none: nothing was tested under faults' : formatCount(faults)],
@@ -165,7 +167,7 @@ function runsText(result: TestResult): string {
   if (sweep !== undefined) return pointTotals(sweep);
   const own =
     failedSeeds.length > 0
-      ? `failed on ${counted(failedSeeds.length, 'seed')}`
+      ? `failed on ${counted(result.search?.failed ?? failedSeeds.length, 'seed')}`
       : `passed ${formatCount(tried - inconclusive)} of ${counted(tried, 'run')}`;
   if (buggy === undefined) return own;
   const search =

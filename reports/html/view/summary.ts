@@ -27,7 +27,7 @@ export const focusIn = ({ anomaly, history, verdicts }: RunPage): Focus =>
 /** The operations to mark as violations. For a lost write, that is the read that misses it, not the acknowledged write. */
 export function wrongOperations(run: RunPage): ReadonlySet<number> {
   const { anomaly, history } = run;
-  if (anomaly === undefined) return new Set();
+  if (anomaly === undefined || run.hasOnlyValidOperations) return new Set();
   const { read } = focusIn(run);
   if (read !== undefined) return new Set([read.index]);
   if (anomaly.counterexample !== undefined)
@@ -78,7 +78,7 @@ export function SummarySection({
   const open = position === state.flaw;
   const variant = open ? state.variant : firstRun(flaw);
   const run = flaw[variant];
-  const { Timeline } = slots;
+  const { Timeline, RawData } = slots;
   const choices = (['shrunk', 'buggy', 'fixed'] as const).filter((which) => flaw[which] !== undefined);
   const full = open && state.full && Timeline !== undefined;
   const select = (index: number): void => actions.set({ flaw: position, variant, selected: index });
@@ -99,9 +99,11 @@ export function SummarySection({
       ${!full && choice('Axis', ['order', 'time'], state.axis, (axis) => actions.set({ axis }))}
     </div>
     ${variant === 'shrunk' && html`<${ShrunkNote} flaw=${flaw} />`}
+    ${variant !== 'shrunk' && firstRun(flaw) === 'shrunk' && run && html`<p>${withCode(run.anomaly?.because ?? '')} <span class="quiet">Replay this run: <code>${run.replay}</code></span></p>`}
     ${run === undefined ? html`<p>There is no run to show.</p>` : null}
     ${run !== undefined && full ? html`<${Timeline} key=${`${position}-${variant}`} run=${run} width=${state.width} selected=${state.selected} select=${select} />` : null}
     ${run !== undefined && !full ? html`<${SummaryPicture} state=${state} flaw=${flaw} position=${position} run=${run} />` : null}
+    ${open && run && RawData && html`<${RawData} key=${`raw-${position}-${variant}`} run=${run} select=${select} />`}
     ${variant === 'shrunk' && flaw.shrinkage?.futures !== undefined ? html`<${Futures} futures=${flaw.shrinkage.futures} width=${state.width} />` : null}
   </section>` as VNode;
 }

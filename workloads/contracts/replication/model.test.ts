@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type Draft, fault, type historyOf, info, note, ok } from '#checkers/lib/history.fixture';
+import { type Draft, fault, historyOf, info, note, ok } from '#checkers/lib/history.fixture';
 import { milliseconds, seconds } from '#harness/core/model/define';
 import type { Json } from '#harness/core/model/types';
 import { createRandom } from '#harness/core/util/random';
@@ -118,4 +118,24 @@ it.each([
     operations: [...rolesAt(0, 'n1'), writeAt(10, 1), ...failures, writeAt(3600, 100)],
   };
   expect(check(parts, { maxWritePause: seconds(2) })).toEqual(expected);
+});
+
+it('calls it a slow failover if no member takes writes long after the primary is back', () => {
+  const refused = Array.from({ length: 29 }, (_, turn) =>
+    info('write', turn, 1000 * (turn + 1), 1000 * (turn + 1) + 1),
+  );
+  const operations = [
+    ...rolesAt(0, 'n1'),
+    writeAt(10, -1),
+    answerAt(20, 'read', -1),
+    ...refused.map((write) => ({ ...write, key: 'other' })),
+    ...rolesAt(30_000, 'n2'),
+    // The former primary copies the data from its successor.
+    answerAt(30_100, 'readCopy', null),
+    answerAt(30_200, 'read', -1, 'n2'),
+  ];
+  const parts = { operations, faults: [fault('kill', ['n1'], 100, 600)] };
+  const rules = model(givenOf({ ...promises, failoverWithin: seconds(15) }));
+  const anomalies = rules.flatMap((rule) => rule.check(historyOf(parts)).anomalies);
+  expect(anomalies.map(({ name }) => name)).toEqual(['slow-failover']);
 });

@@ -9,6 +9,7 @@ import type { MoveDefinition } from './definition.ts';
 
 export const callEach: MoveDefinition<'call-each'> = {
   name: 'call-each',
+  about: 'each optional operation and hook is called',
   fields: {},
   needs: [
     {

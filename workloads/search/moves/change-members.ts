@@ -16,6 +16,7 @@ type Move = FieldsOf<typeof fields>;
 
 export const changeMembers: MoveDefinition<'change-members', typeof fields> = {
   name: 'change-members',
+  about: 'a member is removed or added',
   fields,
   needs: [
     ofReplicas(

@@ -13,6 +13,7 @@ type Move = FieldsOf<typeof fields>;
 
 export const crashAtNextSite: MoveDefinition<'crash-at-site', typeof fields> = {
   name: 'crash-at-site',
+  about: 'a node crashes at a file operation',
   fields,
   needs: [
     {

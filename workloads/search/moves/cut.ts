@@ -15,6 +15,7 @@ type Move = FieldsOf<typeof fields>;
 
 export const cut: MoveDefinition<'cut', typeof fields> = {
   name: 'cut',
+  about: 'one link or direction is cut',
   fields,
   needs: [ledReplicas],
   nemeses: ['partition'],

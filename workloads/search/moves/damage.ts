@@ -24,6 +24,7 @@ type Move = FieldsOf<typeof fields>;
 
 export const damage: MoveDefinition<'damage', typeof fields> = {
   name: 'damage',
+  about: "a replica's files are damaged or erased",
   fields,
   needs: [
     ofReplicas(

@@ -12,6 +12,8 @@ import type { Need } from './needs.ts';
 export interface MoveDefinition<Name extends string = string, Shape extends z.ZodRawShape = Record<never, never>> {
   /** As a steps file and a history spell it. */
   readonly name: Name;
+  /** A clause with which a report explains the name. */
+  readonly about: string;
   /** In a steps file, they stand beside the fields of the step and of its trigger, so their names must differ from those. */
   readonly fields: Shape;
   /** Without one of them, it is never drawn, and a steps file that has it is refused. */

@@ -19,6 +19,7 @@ type Move = FieldsOf<typeof fields>;
 
 export const fault: MoveDefinition<'fault', typeof fields> = {
   name: 'fault',
+  about: 'one fault alone, such as a failover',
   fields,
   needs: [{ text: 'a fault that the service survives', isMet: ({ faults }) => faults.length > 0 }],
   causes: 'single fault',
@@ -48,7 +49,9 @@ async function play({ round, search, tell }: MoveContext, { kind, choice, tears 
     const injected = soFar()
       .faults.slice(before)
       .filter(({ nemesis, skipped }) => skipped === undefined && nemesis !== hookFault);
-    if (injected.length > 0) tell(`one fault begins (${kind}): ${injected.map(({ what }) => what).join('; ')}`);
+    const [first] = injected;
+    if (first !== undefined)
+      tell(`one fault begins (${kind}): ${injected.map(({ what }) => what).join('; ')}`, { at: first.from });
   }
   // A failover that never ends gives up, and its story needs the fault most.
   const fault = await chosen

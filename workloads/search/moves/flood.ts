@@ -12,6 +12,7 @@ type Move = FieldsOf<typeof fields>;
 
 export const flood: MoveDefinition<'flood', typeof fields> = {
   name: 'flood',
+  about: 'thousands of writes',
   fields,
   needs: [
     replicas,
@@ -20,10 +21,13 @@ export const flood: MoveDefinition<'flood', typeof fields> = {
       isMet: ({ generation }) => generation.replicas?.floodAt !== undefined,
     },
   ],
+  // A failure that does not need a snapshot needs only a few writes.
+  cheaper: ({ count }) => (count > fewWrites ? { move: { do: 'flood', count: fewWrites }, gain: 2 } : undefined),
   play,
 };
 
 const writers = 16;
+const fewWrites = 3;
 /** In multiples of `reactsWithin`. A slow service gets fewer writes, and one that refuses them gets no more. */
 const times = { longest: 30, withoutSuccess: 2, afterFailure: 0.1 };
 

@@ -9,6 +9,7 @@ import { undisturbedNode } from './parts/outages.ts';
 
 export const hold: MoveDefinition<'hold'> = {
   name: 'hold',
+  about: "a node's packets are held, and delivered in batches",
   fields: {},
   needs: [replicas, worldWith('hold', 'a world that can hold messages')],
   nemeses: ['drip'],

@@ -13,6 +13,7 @@ type Move = FieldsOf<typeof fields>;
 
 export const hook: MoveDefinition<'hook', typeof fields> = {
   name: 'hook',
+  about: 'a hook is called',
   fields,
   needs: [ofReplicas('replicas, and a hook that a step may call at one of them', ({ hooks }) => hooks.length > 0)],
   whyNot: ({ name }, { hooks }) => unlessAmong(name, hooks, 'let a step call the hook'),
@@ -34,7 +35,7 @@ function play({ round, search, nodes: [node], random, tell }: MoveContext, { nam
   if (node === undefined || !search.generation.replicas?.hooks?.includes(name) || round.openHooks.has(call)) return;
   const input = name === 'transfer' ? random.pick(without(replicaNodes(search), [node])) : null;
   const who = nameOf(search, [node]);
-  tell(input === null ? `\`${name}\` is called at ${who}` : `${who} is asked to hand over to ${input}`, name);
+  tell(input === null ? `\`${name}\` is called at ${who}` : `${who} is asked to hand over to ${input}`, { hook: name });
   round.openHooks.add(call);
   round.load.track(search.hook({ action: name, node, input }).finally(() => round.openHooks.delete(call)));
 }

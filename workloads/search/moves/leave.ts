@@ -18,6 +18,7 @@ type Move = FieldsOf<typeof fields>;
 
 export const leave: MoveDefinition<'leave', typeof fields> = {
   name: 'leave',
+  about: 'a node is cut off, paused, stopped or crashed',
   fields,
   needs: [replicas],
   nemeses: ['partition', 'pause'],

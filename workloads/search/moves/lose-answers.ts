@@ -13,6 +13,7 @@ type Move = FieldsOf<typeof fields>;
 
 export const loseAnswers: MoveDefinition<'lose-answers', typeof fields> = {
   name: 'lose-answers',
+  about: 'answers to clients are lost',
   fields,
   needs: [
     worldWith('reset', 'a world that can reset connections'),

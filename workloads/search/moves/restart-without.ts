@@ -11,6 +11,7 @@ type Move = FieldsOf<typeof fields>;
 
 export const restartWithout: MoveDefinition<'restart-without', typeof fields> = {
   name: 'restart-without',
+  about: 'all nodes crash, and the leader stays down',
   fields,
   needs: [crashingReplicas],
   whyNot: ({ by }, { crashes }) => unlessAmong(by, crashes, 'promise to survive'),

@@ -12,6 +12,7 @@ type Move = FieldsOf<typeof fields>;
 
 export const restart: MoveDefinition<'restart', typeof fields> = {
   name: 'restart',
+  about: 'nodes crash, and start again at once',
   fields,
   needs: [crashingReplicas],
   whyNot: ({ by }, { crashes }) => unlessAmong(by, crashes, 'promise to survive'),

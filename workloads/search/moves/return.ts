@@ -9,6 +9,7 @@ import { endDisruptions } from './parts/outages.ts';
 
 export const comeBack: MoveDefinition<'return'> = {
   name: 'return',
+  about: 'nodes come back',
   fields: {},
   needs: [],
   isAuxiliary: true,

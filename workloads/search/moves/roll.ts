@@ -2,13 +2,14 @@
 
 import { z } from 'zod';
 import type { NodeId } from '#harness/core/model/types';
+import { recreationNote } from '#harness/core/search/round';
 import type { Abilities } from '../abilities.ts';
 import type { MoveContext } from '../play/state.ts';
 import { nameOf } from '../play/words.ts';
 import type { FieldsOf, MoveDefinition, Reason } from './definition.ts';
 import { killableNodes } from './needs.ts';
 import { endDisruptions, takeAway } from './parts/outages.ts';
-import { nextToStop, nodesToRecreate, nodesToStop, recreationNote } from './parts/stops.ts';
+import { nextToStop, nodesToRecreate, nodesToStop } from './parts/stops.ts';
 
 const fields = {
   /** It starts in a new container, which has only its volumes, if it has any. With `new-address`, that also has another address. */
@@ -18,6 +19,7 @@ type Move = FieldsOf<typeof fields>;
 
 export const roll: MoveDefinition<'roll', typeof fields> = {
   name: 'roll',
+  about: 'the next node of a rolling restart is recreated',
   fields,
   needs: [killableNodes],
   nemeses: ['stop'],

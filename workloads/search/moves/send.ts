@@ -17,6 +17,7 @@ type Move = FieldsOf<typeof fields>;
 
 export const send: MoveDefinition<'send', typeof fields> = {
   name: 'send',
+  about: 'a node gets a few requests',
   fields,
   needs: [replicas],
   isAuxiliary: true,

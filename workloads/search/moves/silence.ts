@@ -5,6 +5,7 @@ import type { MoveDefinition } from './definition.ts';
 
 export const silence: MoveDefinition<'silence'> = {
   name: 'silence',
+  about: 'the load stops',
   fields: {},
   needs: [],
   isAuxiliary: true,

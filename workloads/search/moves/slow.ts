@@ -10,6 +10,7 @@ type Move = FieldsOf<typeof fields>;
 
 export const slow: MoveDefinition<'slow', typeof fields> = {
   name: 'slow',
+  about: 'all links are slow',
   fields,
   needs: [replicas],
   nemeses: ['slow'],

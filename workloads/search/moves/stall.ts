@@ -9,6 +9,7 @@ import { undisturbedNode } from './parts/outages.ts';
 
 export const stall: MoveDefinition<'stall'> = {
   name: 'stall',
+  about: "a node's open connections stall",
   fields: {},
   needs: [ledReplicas, worldWith('stall', 'a world that can stall connections')],
   nemeses: ['stall'],

@@ -1,6 +1,7 @@
 /** A node is stopped, and starts from the next release. */
 
 import { z } from 'zod';
+import { releaseNote } from '#harness/core/search/round';
 import type { MoveContext } from '../play/state.ts';
 import { nameOf } from '../play/words.ts';
 import type { FieldsOf, MoveDefinition } from './definition.ts';
@@ -16,6 +17,7 @@ type Move = FieldsOf<typeof fields>;
 
 export const upgrade: MoveDefinition<'upgrade', typeof fields> = {
   name: 'upgrade',
+  about: 'a node starts from another release',
   fields,
   needs: [{ text: '`upgrade`, and nodes that survive a kill', isMet: ({ upgradedNodes }) => upgradedNodes > 0 }],
   nemeses: ['stop'],
@@ -40,6 +42,7 @@ async function play(context: MoveContext, { back }: Move): Promise<void> {
   if (back) changesOf(search, node).delete('upgrade');
   else changesOf(search, node).add('upgrade');
   await search.cluster.redeployment?.apply?.(node, [...changesOf(search, node)]);
+  search.note(releaseNote, { node, isNew: !back });
   await endDisruptions(round, outages);
   if (isComplete()) {
     const isOfAll = search.cluster.nodes.every((one) => changesOf(search, one).has('upgrade'));

@@ -4,7 +4,7 @@
  */
 
 import { exemptionNote } from '#harness/core/exemptions/exemptions';
-import { injectedFaults } from '#harness/core/measure/phases';
+import { injectedFaults, remedyNote } from '#harness/core/measure/phases';
 import { seconds } from '#harness/core/model/define';
 import { hookFault } from '#harness/core/model/steps';
 import type { History, Nanos, NodeId } from '#harness/core/model/types';
@@ -44,12 +44,18 @@ export async function awaitEndOfBackoff(search: PlayState, since: Nanos): Promis
 export async function endBackoff(search: PlayState, nodes: readonly NodeId[], limit: Nanos): Promise<void> {
   const { tryInject, note } = search;
   if (!usesTcp(search) || !mayBackOff(search, limit)) return;
+  const before = search.soFar().faults.length;
   const resets = await Promise.all(nodes.map((target) => tryInject('reset', { target })));
   await Promise.all(resets.map((reset) => reset?.heal()));
   if (resets.every((reset) => reset === undefined)) return;
   note(stepNote, {
     text: `The connections of ${nameOf(search, nodes)} are reset, because TCP may still be backing off.`,
   });
+  const own = search.soFar().faults.filter(({ nemesis }, position) => position >= before && nemesis === 'reset');
+  note(
+    remedyNote,
+    own.map(({ id }) => id),
+  );
   note(exemptionNote, 'tcp-backoff');
 }
 

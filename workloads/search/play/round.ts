@@ -3,8 +3,7 @@
 import { formatDuration } from '#harness/core/measure/format';
 import { milliseconds } from '#harness/core/model/define';
 import type { Nanos } from '#harness/core/model/types';
-import { type Round, type RoundStep, stepNote } from '#harness/core/search/round';
-import { defined } from '#harness/core/util/defined';
+import { type Round, type RoundStep, type StepNote, stepNote } from '#harness/core/search/round';
 import { assert } from '#harness/core/util/errors';
 import { createRandom } from '#harness/core/util/random';
 import { definitionOf } from '../moves.ts';
@@ -12,7 +11,7 @@ import { Disruptions } from './disruptions.ts';
 import { endRound } from './endings/end-round.ts';
 import { startLoad } from './load.ts';
 import { nodesOfStep } from './roles.ts';
-import type { MoveContext, PlayState, RoundState } from './state.ts';
+import { type MoveContext, type PlayState, presentNodes, type RoundState } from './state.ts';
 import { awaitTrigger, type Firing } from './triggers.ts';
 import { awaitEvents } from './watch-checks.ts';
 
@@ -61,18 +60,18 @@ async function playStep(round: RoundState, step: RoundStep): Promise<boolean> {
   const { search } = round;
   const { trigger, delayMs, role, move } = step;
   const random = createRandom(step.stream);
+  const formerLeader = search.leaders.among(presentNodes(round));
   const firing = await awaitTrigger(round, trigger, random.split('trigger'));
   if (trigger.on !== 'time') search.tally.count('triggers', firing === undefined ? 'missed' : trigger.on);
   if (delayMs > 0) await search.sleep(milliseconds(delayMs));
-  const opening = describeMoment(
-    firing,
-    firing === undefined ? search.now() - round.lastMoveAt : milliseconds(delayMs),
-  );
+  // A node that was leading already has not begun to lead, so the delay counts from the step before.
+  const event = trigger.on === 'leader' && firing?.node === formerLeader ? undefined : firing;
+  const opening = describeMoment(event, event === undefined ? search.now() - round.lastMoveAt : milliseconds(delayMs));
   const nodes = await nodesOfStep(round, step, firing?.node, random.split('role'));
   assert(new Set(nodes).size === nodes.length, 'a role names each node once');
   let isMade = false;
-  function tell(clause: string, hook?: string): void {
-    search.note(stepNote, { text: `${isMade ? 'Then' : opening} ${clause}.`, ...defined({ hook }) });
+  function tell(clause: string, more: Omit<StepNote, 'text'> = {}): void {
+    search.note(stepNote, { text: `${isMade ? 'Then' : opening} ${clause}.`, ...more });
     if (!isMade) search.tally.count('moves', move.do);
     isMade = true;
   }

@@ -4,7 +4,7 @@ import type { ContainerChangeName } from '#harness/core/model/stack/container';
 import type { InjectedFault, StepControls } from '#harness/core/model/steps';
 import type { Nanos, NodeId } from '#harness/core/model/types';
 import { majorityAmong, type NodeGroup } from '#harness/core/search/groups';
-import type { RoundStep } from '#harness/core/search/round';
+import type { RoundStep, StepNote } from '#harness/core/search/round';
 import type { Random } from '#harness/core/util/random';
 import type { Tally } from '../coverage.ts';
 import { type Generation, supportersOf } from '../generation.ts';
@@ -85,9 +85,9 @@ export interface MoveContext {
   /**
    * Describes the move for the report, as a clause: "n1 is cut off". A move that never calls it counts as not made.
    *
-   * @param hook the hook that it calls, which the report would otherwise tell as one in the background
+   * @param more the hook that it calls, which the report would otherwise tell as one in the background, and an earlier start
    */
-  tell(clause: string, hook?: string): void;
+  tell(clause: string, more?: Omit<StepNote, 'text'>): void;
 }
 
 export const replicaNodes = ({ generation }: PlayState): readonly NodeId[] => generation.replicas?.nodes() ?? [];

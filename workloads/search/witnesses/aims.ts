@@ -7,11 +7,12 @@ import { isOk } from '#harness/core/measure/outcomes';
 import { injectedFaults } from '#harness/core/measure/phases';
 import type { StepControls } from '#harness/core/model/steps';
 import type { Fault, History, Nanos } from '#harness/core/model/types';
+import { recreationNote } from '#harness/core/search/round';
 import type { Tolerance } from '#harness/core/search/tolerances';
 import { canInject, type FaultChoice } from '../faults.ts';
 import type { Generation } from '../generation.ts';
 import type { Damage } from '../moves/parts/damages.ts';
-import { nodesToStop, recreationNote } from '../moves/parts/stops.ts';
+import { nodesToStop } from '../moves/parts/stops.ts';
 import type { Move } from '../moves.ts';
 import { callsOf, hookSucceeded } from './calls.ts';
 

@@ -24,7 +24,7 @@ export function Coverage({ coverage }: { coverage: CoveragePage }): unknown {
         <div class="counts sites">${sites.tables.map((table) => tableOf(table, mostTries))}</div>`
     }
     <${ReachedCode} programs=${code} />
-    ${remarks.length > 0 && html`<h2>Checks</h2><ul>${remarks.map((remark) => html`<li>${withCode(remark)}</li>`)}</ul>`}`;
+    ${remarks.length > 0 && html`<h2>Checks and measurements</h2><ul>${remarks.map((remark) => html`<li>${withCode(remark)}</li>`)}</ul>`}`;
 }
 
 /** The drawing stretches with the window, so its labels are outside it. */
@@ -47,7 +47,11 @@ function plotOf({ title, curves }: Plot): VNode {
 function tableOf({ title, rows }: CountTable, highest = Math.max(...rows.map(([, count]) => count))): VNode {
   const table = (part: CountTable['rows']): unknown =>
     html`<table aria-label=${title}><tbody>${part.map(
-      ([name, count]) => html`<tr class=${count === 0 ? 'never' : undefined}><th scope="row">${withCode(name)}</th>
+      ([
+        name,
+        count,
+        about,
+      ]) => html`<tr class=${count === 0 ? 'never' : undefined}><th scope="row">${withCode(name)}${about && html` <small class="quiet">${about}</small>`}</th>
         <td class="number">${formatCount(count)}</td><td>${shareBar(count, highest)}</td></tr>`,
     )}</tbody></table>`;
   // What was never tried matters most, so it is not folded.

@@ -70,6 +70,8 @@ function Lines({ log: { name, lines, file }, at, heading }: { log: Log; at: Nano
     html`<button class="link needs-js" aria-label=${`${text}: ${name}`} aria-disabled=${!hasMore} onClick=${() => setShown(shown)}>${text}</button>`;
   const lineOf = (line: Line): unknown =>
     html`<p class=${line.isRemark ? 'remark' : undefined}><span class="when">${timestampText(line.at)}</span><span>${line.text}</span></p>`;
+  if (lines.length === 0)
+    return html`<div class="log">${heading && html`<h3>${heading}</h3>`}<div class="quiet">It is empty.</div></div>`;
   return html`<div class="log">
     <div class="log-head">${heading && html`<h3>${heading}</h3>`}
       ${more('Earlier', now > before, { before: before + moreLines, after })}
@@ -77,7 +79,7 @@ function Lines({ log: { name, lines, file }, at, heading }: { log: Log; at: Nano
       ${file && html`<a href=${`./${encodeURI(file)}`}>Whole file</a>`}</div>
     ${lines.slice(Math.max(0, now - before), now).map(lineOf)}
     <p class="now"><span class="when">${timestampText(at)}</span></p>
-    <div class="quiet">${lines.slice(now, now + after).map(lineOf)}</div></div>`;
+    <div class="quiet">${lines.slice(now, now + after).map(lineOf)}${lines.every(({ isRemark }) => isRemark) && 'The node has printed nothing.'}</div></div>`;
 }
 
 const stacksOf = ({ node, at, groups, missing }: NodeStacks, chosen: Nanos): unknown =>

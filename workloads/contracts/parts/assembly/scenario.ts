@@ -11,7 +11,7 @@ import type { History, NodeId } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { defined } from '#harness/core/util/defined';
 import type { ContractService } from '#harness/service/contracts/contract';
-import { smallerMoves } from '#workloads/search/moves';
+import { moveDescriptions, smallerMoves } from '#workloads/search/moves';
 import { type ContractDefinition, functionNameOf, type Given, type Plan } from '../definition.ts';
 import { damagedMinority, withoutToleratedDamage } from '../minority.ts';
 import { usableResults } from '../perform.ts';
@@ -82,6 +82,7 @@ export function scenarioOf<Promises extends object>(
       waitsLong: isLibrary && !hasEpisodes,
       ...defined({ isOpenEnded, hasEpisodes, realTimeNeed }),
       ...(hasEpisodes && { smallerMoves }),
+      ...(hasEpisodes && !isLibrary && { moveDescriptions }),
     },
     checkers: [
       situationBeside(situation, service, definition.mechanism),

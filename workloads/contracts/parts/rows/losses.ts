@@ -1,5 +1,5 @@
 /** Says whether reads that miss acknowledged writes show a loss, and how many keys are affected. */
-import { remarked } from '#checkers/lib/losses';
+import { remarked, wholeText } from '#checkers/lib/losses';
 import { counted, formatCount } from '#harness/core/measure/format';
 import type { Anomaly, Checker } from '#harness/core/model/verdict';
 import { successesOf } from '../history.ts';
@@ -38,7 +38,7 @@ export const namingLosses = (checker: Checker, action = 'read'): Checker => ({
     const losses = lossesIn(history).filter(({ read }) => read.action === action);
     const lostKeys = new Set(losses.map(({ read }) => read.key));
     const readKeys = new Set(successesOf(history, action).map(({ key }) => key));
-    const remark = `In all, ${formatCount(lostKeys.size)} of ${counted(readKeys.size, 'key')} lost an acknowledged write.`;
+    const remark = `In all, ${formatCount(lostKeys.size)} of ${counted(readKeys.size, 'key')} lost an acknowledged write${wholeText(lostKeys.size, readKeys.size)}.`;
     const anomalies = losses.slice(0, maxReported).map((loss) => remarked(anomalyOfLoss(loss), remark));
     if (anomalies[0] === undefined) return verdict;
     return { ...verdict, summary: anomalies[0].because, anomalies: [...anomalies, ...verdict.anomalies] };

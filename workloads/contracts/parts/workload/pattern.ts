@@ -9,7 +9,7 @@ import type { Checker } from '#harness/core/model/verdict';
 import { repeatFailedReads } from '#harness/core/test/failed-reads';
 import type { SearchedService } from '#harness/service/promises';
 import { survivedCrashes } from '#workloads/search/faults';
-import { nemesesOfReplicas, nemesesOfSearch, smallerMoves } from '#workloads/search/moves';
+import { moveDescriptions, nemesesOfReplicas, nemesesOfSearch, smallerMoves } from '#workloads/search/moves';
 import { exceptUnprovenTerms } from '../../consensus/rules/terms.ts';
 import { damagedMinority, nemesesOfDamage } from '../minority.ts';
 import { asWritten, hashesOf } from '../promises.ts';
@@ -71,6 +71,7 @@ export function workloadPattern(service: SearchedService, load: Scenario): Omit<
       isOpenEnded: true,
       hasEpisodes: true,
       smallerMoves,
+      moveDescriptions,
       mayRefuse,
       mayStayDown: (history) => damagedMinority(history, promises),
     },

@@ -6,12 +6,13 @@ import type { History, Nanos, Operation } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { assert } from '#harness/core/util/errors';
 import { groupBy } from '#harness/core/util/groups';
-import { countWhile } from '#harness/core/util/sorted';
+import { countWhile, lastWhile } from '#harness/core/util/sorted';
 import { type Injected, isOk, successesOf } from '../../parts/history.ts';
 import { limit, type Measurement, noiseOf, transitMargin } from '../../parts/limits.ts';
 import { acknowledgedAt, describeRead, lastFaultChange } from '../../parts/rows/reads.ts';
 import { faultsAndHooksOf, isActive, isHook } from '../../parts/rows/timeline.ts';
 import type { Promises } from '../options.ts';
+import { firstClaimsOf } from './primaries.ts';
 import { timeToSettle } from './turmoil.ts';
 
 /** TCP doubles its pause between retransmissions, so a connection may stay silent for as long again as it was cut. */
@@ -38,6 +39,7 @@ function differencesOf(history: History, promises: Promises): Measurement[] {
   const unchangedSince = firstReadsOfValues(byKey.values());
   const faults = faultsAndHooksOf(history);
   const backoff = backoffOf(history);
+  const claims = firstClaimsOf(history);
   return successesOf(history, 'readCopy').flatMap((copy): Measurement[] => {
     const to = copy.calledAt;
     const others: readonly Operation[] = byKey.get(copy.key) ?? [];
@@ -52,7 +54,10 @@ function differencesOf(history: History, promises: Promises): Measurement[] {
     const disturbs = (fault: Injected): boolean =>
       isHook(fault) || fault.from > before.calledAt || (fault.nodes.includes(copy.node) && !fault.options.between);
     if (faults.some((fault) => isActive(fault, to) && disturbs(fault))) return [];
-    const from = Math.max(acknowledgedAt(before), lastFaultChange(history, to) + timeToSettle(history, to, promises));
+    const settledAt = lastFaultChange(history, to) + timeToSettle(history, to, promises);
+    // A failover may come long after its fault, and the replicas then begin again.
+    const tookOverAt = lastWhile(claims, ({ calledAt }) => calledAt <= to)?.calledAt ?? 0;
+    const from = Math.max(acknowledgedAt(before), settledAt, tookOverAt);
     if (from >= to) return [];
     const seen = `${describeRead(copy)} when the primary had had ${output} for ${formatDuration(to - from)}`;
     const noise = noiseOf(history, { from, to }) + backoff;

@@ -7,7 +7,7 @@ import { calledIn } from '#workloads/lib/timeline';
 import type { Given } from '../../parts/definition.ts';
 import { endOfHold, type Injected, isOk, successesOf } from '../../parts/history.ts';
 import { limit, type Measurement, noiseOf } from '../../parts/limits.ts';
-import { faultsOf, hooksOf, isActive, isCrash } from '../../parts/rows/timeline.ts';
+import { faultsAndHooksOf, faultsOf, hooksOf, isActive, isCrash } from '../../parts/rows/timeline.ts';
 import type { Promises } from '../options.ts';
 import { isInTurmoil } from './turmoil.ts';
 
@@ -61,8 +61,10 @@ function outageAfter(history: History, crash: Injected, isManual: boolean): Meas
   // A fault is recorded before it is in place.
   const death = history.events.find(({ kind, at }) => kind === 'killed' && isActive(crash, at));
   const from = promotions[0]?.from ?? death?.at ?? endOfHold(history, crash);
-  const later = calledIn(history.operations, { from, to: crash.until }).filter(
-    ({ node }) => !crash.nodes.includes(node),
+  const nextFault = faultsAndHooksOf(history).find((fault) => fault.from >= crash.until && fault.id !== crash.id);
+  // A primary that is back may no longer take writes, so the outage can outlast the crash.
+  const later = calledIn(history.operations, { from, to: nextFault?.from ?? history.endedAt }).filter(
+    ({ node, action, calledAt }) => (calledAt < crash.until ? !crash.nodes.includes(node) : action === 'write'),
   );
   const success = later.find((one) => one.action === 'write' && isOk(one));
   const successor = later.find(({ action, completion }) => action === 'isPrimary' && completion.output === true);

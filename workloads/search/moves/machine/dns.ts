@@ -35,6 +35,7 @@ const ends = (node: NodeId): string => `names resolve at ${node} again`;
 
 export const breakDns: MoveDefinition<'break-dns', typeof fields> = {
   name: 'break-dns',
+  about: "a node's name lookups fail or are slow",
   fields,
   needs: [replicas, withNameServer],
   nemeses: ['dns'],
@@ -59,6 +60,7 @@ async function breakLookups(context: MoveContext, move: Move): Promise<void> {
 /** The node starts before the name server works for it, as a new pod may. */
 export const lateDns: MoveDefinition<'late-dns', typeof fields> = {
   name: 'late-dns',
+  about: 'a node starts before its names resolve',
   fields,
   needs: [tolerated('late-dns'), killableNodes, withNameServer],
   nemeses: ['dns', 'kill'],

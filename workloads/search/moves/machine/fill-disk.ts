@@ -8,6 +8,7 @@ import { impair, targetsOf } from './impair.ts';
 
 export const fillDisk: MoveDefinition<'fill-disk'> = {
   name: 'fill-disk',
+  about: "a node's disk is full",
   fields: {},
   needs: [tolerated('full-disk'), killableNodes, worldWith('disk-full', 'a `dataFolder`')],
   nemeses: ['disk-full'],

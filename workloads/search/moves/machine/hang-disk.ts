@@ -9,6 +9,7 @@ import { impair, targetsOf } from './impair.ts';
 
 export const hangDisk: MoveDefinition<'hang-disk'> = {
   name: 'hang-disk',
+  about: "a node's syncs hang",
   fields: {},
   needs: [ledReplicas, worldWith('disk-slow', 'a `dataFolder`')],
   nemeses: ['disk-slow'],

@@ -31,6 +31,7 @@ function drawProcess({ abilities, random }: Swarm): MachineFault<Move> {
 
 export const pauseProcess: MoveDefinition<'pause-process', typeof fields> = {
   name: 'pause-process',
+  about: 'one process of a node is paused',
   fields,
   needs: [replicas, severalProcesses],
   nemeses: ['pause-process'],
@@ -51,6 +52,7 @@ export const pauseProcess: MoveDefinition<'pause-process', typeof fields> = {
 
 export const killProcess: MoveDefinition<'kill-process', typeof fields> = {
   name: 'kill-process',
+  about: 'one process of a node is killed',
   fields,
   needs: [tolerated('killed-process'), killableNodes, severalProcesses],
   nemeses: ['kill-process'],

@@ -15,6 +15,7 @@ type Move = FieldsOf<typeof fields>;
 
 export const throttle: MoveDefinition<'throttle', typeof fields> = {
   name: 'throttle',
+  about: 'a node gets little CPU time',
   fields,
   needs: [replicas, worldWith('cpu', 'a world that can limit CPU time')],
   nemeses: ['cpu'],

@@ -5,9 +5,6 @@ import { type Generation, type Replicas, searchedNodes } from '../../generation.
 import type { MoveContext, PlayState } from '../../play/state.ts';
 import { canLeave } from './outages.ts';
 
-/** The note that a node has got a new container. Data: `node` and `getsNewAddress`. */
-export const recreationNote = 'recreated';
-
 export const rolledNodes = (replicas: Replicas): readonly NodeId[] => replicas.rolled?.() ?? searchedNodes(replicas);
 
 /** A node that does not stop in time is killed, so these are the nodes that may be killed alone. */
