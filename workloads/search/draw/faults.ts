@@ -18,6 +18,7 @@ export const singleFaults: RoundKind = {
   name: 'single faults',
   weight: 3,
   trials: { weight: 2, rounds: 2 },
+  weightInTrials: ({ needsSingleFaults }) => (needsSingleFaults ? 30 : undefined),
   rates: [0.1, 0.3, 1],
   hookShare: 0.75,
   endings: ['read'],
@@ -52,6 +53,7 @@ export const lostPrimaries: RoundKind = {
   rates: [1],
   weight: 9,
   trials: { weight: 24, rounds: 2 },
+  weightInTrials: () => undefined,
   isPossible: (abilities) => faultsOfPrimary(abilities).length > 0,
   draw: ({ abilities, ...swarm }, turn) =>
     singleFaults.draw({ ...swarm, abilities: { ...abilities, faults: faultsOfPrimary(abilities) } }, turn),
@@ -65,6 +67,7 @@ const lastFaults: RoundKind = {
   name: 'faults that end a trial',
   weight: 0,
   trials: { weight: 8, rounds: 1 },
+  weightInTrials: () => undefined,
   isPossible: (abilities) => lastFaultsOf(abilities).length > 0,
   draw({ abilities, random }, turn) {
     const { kind, choice } = itemAt(lastFaultsOf(abilities), turn);

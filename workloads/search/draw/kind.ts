@@ -11,6 +11,8 @@ export interface RoundKind {
   readonly weight: number;
   /** Its share of the short trials, its number of rounds in one, and about how many usual trials that one costs (default: 1). */
   readonly trials: { readonly weight: number; readonly rounds: number; readonly cost?: number };
+  /** Its share of the short trials of a service whose promises are mostly about it. */
+  weightInTrials?(abilities: Abilities): number | undefined;
   /** The rates of its load on replicas, as multiples of the usual one. Any other service gets the usual rate. */
   readonly rates: readonly number[];
   /** The share of its rounds with hooks in the background. */

@@ -2,7 +2,7 @@
 
 import type { Role } from '#harness/core/search/round';
 import type { Abilities } from '../abilities.ts';
-import { pickOrLeastTried } from '../draws.ts';
+import { pickOrLeastTried, weighted } from '../draws.ts';
 import { type Move, moves } from '../moves.ts';
 import { allReturn, type RoundKind, repeat, sometimes } from './kind.ts';
 import { after, type Draft, onceServed, requests, type Swarm } from './swarm.ts';
@@ -10,10 +10,16 @@ import { after, type Draft, onceServed, requests, type Swarm } from './swarm.ts'
 const movesOf = (abilities: Abilities): typeof moves =>
   moves.filter(({ name, onFailingMachine }) => onFailingMachine !== undefined && abilities.moves.includes(name));
 
+const isPromised = ({ needs }: (typeof moves)[number]): boolean =>
+  needs.some(({ tolerance }) => tolerance !== undefined);
+/** The user has asked for such a move, and other services hardly ever meet it. */
+const weightOfPromised = 4;
+
 function drawMove(swarm: Swarm): { readonly move: Move; readonly lastsMs: number } {
   const { abilities, random } = swarm;
   const triesOf = ({ name }: (typeof moves)[number]): number => abilities.tried.moves?.[name] ?? 0;
-  const { name, onFailingMachine } = pickOrLeastTried(random, movesOf(abilities), triesOf, 0.5);
+  const candidates = weighted(movesOf(abilities), (move) => (isPromised(move) ? weightOfPromised : 1));
+  const { name, onFailingMachine } = pickOrLeastTried(random, candidates, triesOf);
   const { fields, lastsMs = 0 } = onFailingMachine?.(swarm) ?? {};
   return { move: { do: name, ...fields } as Move, lastsMs };
 }
@@ -38,6 +44,7 @@ export const failingMachines: RoundKind = {
   name: 'failing machines',
   weight: 1,
   trials: { weight: 8, rounds: 1 },
+  weightInTrials: (abilities) => (movesOf(abilities).some(isPromised) ? 32 : undefined),
   rates: [0.1, 0.4, 1],
   hookShare: 0.25,
   endings: ['read', 'each-leads', 'each-leads'],

@@ -25,7 +25,6 @@ import { kindFor, kindsFor, plainUpgrade, stillWanted, wantedInTrial } from './w
 const longTrials = { share: 0.015, rounds: [4, 12] } as const;
 /** With `hasLastingFaults`, the other kinds get this many rounds each before the first single fault. */
 const turnsBeforeLastingFaults = 2;
-const weightOfNeededSingleFaults = 30;
 /** A search of a real server has about a hundred trials, of which the weights would give most kinds only two. */
 const firstTrials = { ofEachKind: 8, share: 0.5 };
 /** The shares of trials that begin with an upgrade or a crash of all nodes, because a bug may be only in the new release or after a recovery. */
@@ -114,9 +113,7 @@ function drawLaterStart(abilities: Abilities, random: Random, rounds: readonly R
 
 function drawFreeTrial(abilities: Abilities, random: Random, burstMs: number): Round[] {
   const drawRound = createDrawer(abilities, random);
-  const kinds = weighted(possibleKinds(abilities), (kind) =>
-    kind === singleFaults && abilities.needsSingleFaults ? weightOfNeededSingleFaults : kind.trials.weight,
-  );
+  const kinds = weighted(possibleKinds(abilities), (kind) => kind.weightInTrials?.(abilities) ?? kind.trials.weight);
   // A service that survives nothing may have no other round that calls its hooks.
   const needsBursts = abilities.hasBackgroundHooks && kinds.every(({ hookShare }) => hookShare === 0);
   if (kinds.length === 0 || (needsBursts && random.chance(0.5))) return [drawBurst(abilities, random, burstMs)];
