@@ -137,8 +137,9 @@ describe.skipIf(lacksChromium('the page of a search'))('the page of a search', {
   });
 
   it('tells a failure once, also without JavaScript', async () => {
-    const text = await (await open('failure.html', { javaScriptEnabled: false })).textContent('main');
-    for (const fact of ['Read of k1', 'n1 is cut off', 'pitchpole replay runs/stale-read', 'Log of n1'])
-      expect(text?.split(fact), fact).toHaveLength(2);
+    const page = await open('failure.html', { javaScriptEnabled: false });
+    const text = (await page.locator('main > :not(.costs)').allTextContents()).join();
+    for (const fact of ['Read of k1', 'n1 is cut off', 'pitchpole replay', 'Log of n1'])
+      expect(text.split(fact), fact).toHaveLength(2);
   });
 });

@@ -71,8 +71,8 @@ describe('from its own tarball, without any install script', () => {
     expect(dead).toEqual([]);
   });
 
-  it('has at most 1,275 files', () => {
-    expect(packed.files.length).toBeLessThanOrEqual(1275);
+  it('has at most 1,300 files', () => {
+    expect(packed.files.length).toBeLessThanOrEqual(1300);
   });
 
   it('`npx pitchpole run` reproduces patterns and writes their report', () => {

@@ -21,7 +21,7 @@ it('a pass says for how long a service was down after its fault had ended, in ea
   const finding = itemAt(suite.findings, 0);
   const { outcome, costs, search: trials } = itemAt(finding.tests, 0);
   const row = costs?.rows.find(({ cause }) => cause.kind === 'fault');
-  const { value = 0, margin = 0, seed } = row?.reads.longest ?? {};
+  const { value = 0, margin = 0, seed } = row?.writes.longest ?? {};
   expect([outcome, row?.times]).toEqual(['PASS', 6]);
   expect([value < 3.5e9, value + margin > 3e9, margin < 1e9]).toEqual([true, true, true]);
 

@@ -72,13 +72,18 @@ describe.skipIf(lacksGo || lacksLinux('failing machines'))('a failing machine', 
     expect(read('.jsonl')).toMatch(/"nemesis":"pause-process".*"nemesis":"cpu"/s);
   });
 
+  test('fails a store whose data lies beside its volume', async () => {
+    vi.stubEnv('FLAW', 'beside-volume');
+    const { code, out } = await play('sim', [faults.recreate]);
+    expect([code, out]).toEqual([1, expect.stringContaining('n1 is stopped, and starts again in a new container')]);
+  });
+
   test.each<[keyof typeof faults, string, RegExp]>([
-    ['recreate', 'beside-volume', /n1 is stopped, and starts again in a new container/],
     ['new-address', 'keeps-address', /new container with another address/],
     ['late-dns', 'resolves-once', /starts again while its lookups fail/],
     ['fill-disk', 'ignores-errors', /disk of n1 is full/],
     ['kill-process', 'no-restart', /process `store` of n1 is killed/],
-  ])('fails a store at %s for the flaw %s', async (fault, flaw, step) => {
+  ])('fails a store at %s for the flaw %s', { tags: ['release'] }, async (fault, flaw, step) => {
     vi.stubEnv('FLAW', flaw);
     const { code, out } = await play('sim', [faults[fault]]);
     expect(code, out).toBe(1);

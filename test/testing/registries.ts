@@ -83,4 +83,5 @@ export const short = (scenario: Scenario, faults: readonly FaultRule[]): Scenari
 });
 
 /** The reason with which a fault is skipped if the simulator supports it on no target. */
-export const neverSimulated = /^cannot (stall|cpu|memory|files|upgrade|reach services|promote) here: /;
+export const neverSimulated =
+  /^cannot (stall|dns|pause-process|kill-process|cpu|memory|files|upgrade|reach services|promote) here: /;

@@ -131,6 +131,8 @@ export function whyNoTraffic(
   if (first === undefined || !counted.every(isIdle)) return undefined;
   // A single cut among other faults may have isolated a node that was down.
   if (counted.length < injected.length && !(isSystem && counted.length > 1)) return undefined;
+  if (first.nemesis === 'dns')
+    return `dns (${first.what}) met no lookup: a node looks up names only for new connections, so add the nemesis \`reset\``;
   const others = counted.length === 1 ? '' : ', nor did any other network fault';
   return `${first.nemesis} (${first.what}) affected no traffic${others}: break a link that is in use, with the option \`between: ['api', 'db']\` or \`between: 'next'\``;
 }

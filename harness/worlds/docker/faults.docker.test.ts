@@ -267,6 +267,6 @@ test('unsupported faults are listed with a reason', () => {
     'lost-answers',
     'membership',
   ]);
-  expect(can.size).toBe(29);
+  expect(can.size).toBe(32);
   for (const reason of cannot.values()) expect(reason).not.toBe('');
 });

@@ -5,6 +5,7 @@ import (
 	"bufio"
 	"context"
 	"encoding/json"
+	"fmt"
 	"io"
 	"log"
 	"net"
@@ -65,7 +66,9 @@ func keepData() {
 		}
 		lock.Lock()
 		defer lock.Unlock()
-		if err := json.NewEncoder(file).Encode([2]string{r.PathValue("key"), string(value)}); err != nil {
+		record, _ := json.Marshal([2]string{r.PathValue("key"), string(value)})
+		// A full disk may have cut the last record short. It refuses only a write that needs another block.
+		if _, err := fmt.Fprintf(file, "\n%-2000s", record); err != nil {
 			log.Println(err)
 			if flaw != "ignores-errors" {
 				w.WriteHeader(http.StatusInternalServerError)
@@ -103,6 +106,8 @@ func main() {
 	if path.Base(os.Args[0]) == "manager" {
 		manage()
 	}
+	// On containers, a fault of the names reaches a node only just after its start.
+	time.Sleep(500 * time.Millisecond)
 	name, _ := os.Hostname()
 	for _, err := net.LookupHost(name); err != nil; _, err = net.LookupHost(name) {
 		log.Println("no address of my own")

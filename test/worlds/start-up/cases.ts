@@ -100,7 +100,11 @@ export function testStartUp(createWorld: CreateWorld): void {
       interruption.abort();
       return false;
     };
-    const target = { name: 'toy', clientRole: 'node', system: isInterrupted ? { ready } : hooks } as Target;
+    const target = {
+      name: 'toy',
+      clientRole: 'node',
+      system: { container: () => ({}), ...(isInterrupted ? { ready } : hooks) },
+    } as Target;
     const recorder = createRecorder({ nodes, schedule: [] } as unknown as HistoryHeader);
     const options = { target, variant: {}, roles, seed: 1, recorder, messages: false, signal: interruption.signal };
     const started = createWorld(options, scripts).then((world) => world.close());
@@ -122,7 +126,7 @@ const unsyncedSetUp = `const fs = require('node:fs');
 
 export function testFirstStart(createWorld: CreateWorld): void {
   test('a power cut spares what a first start has written, also after a wipe', async () => {
-    const target = { name: 'toy', clientRole: 'node', system: {} } as Target;
+    const target = { name: 'toy', clientRole: 'node', system: { container: () => ({}) } } as unknown as Target;
     const recorder = createRecorder({ nodes: ['api'], schedule: [] } as unknown as HistoryHeader);
     const options = { target, variant: {}, roles: { api: 'node' }, seed: 1, recorder, messages: false };
     const world = await createWorld(options, { api: server(unsyncedSetUp, { dataFolder: '/data' }) });

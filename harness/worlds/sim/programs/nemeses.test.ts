@@ -21,7 +21,7 @@ async function runWith(nemesis: string, options: JsonObject) {
 }
 
 const supported =
-  'partition stall clog slow loss duplicate reorder bandwidth reset kill stop pause power clock drift disk-full';
+  'partition stall clog slow loss duplicate reorder bandwidth reset kill stop pause power clock drift disk-full cpu';
 
 it.each(supported.split(' '))('%s takes effect and is healed', async (nemesis) => {
   const { fault, doubts } = await runWith(nemesis, { target: 'api' });
@@ -30,7 +30,7 @@ it.each(supported.split(' '))('%s takes effect and is healed', async (nemesis) =
   expect(doubts).toEqual([]);
 });
 
-it.each(['corrupt', 'cpu'])('%s is skipped with a reason', async (nemesis) => {
+it.each(['corrupt'])('%s is skipped with a reason', async (nemesis) => {
   expect((await runWith(nemesis, {})).fault.skipped).toMatch(/^cannot \S+ here: \w/);
 });
 

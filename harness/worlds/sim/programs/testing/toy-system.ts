@@ -88,7 +88,12 @@ interface Changes
 export async function startToy({ programs, system, prepare, ...options }: Changes = {}) {
   const store = { count: 0 };
   const recorder = createRecorder({ nodes: ['api', 'db'], workload: 'toy' } as unknown as HistoryHeader);
-  const target = { name: 'toy', clientRole: 'node', system: { recordCalls: true, ...system }, prepare } as Target;
+  const target = {
+    name: 'toy',
+    clientRole: 'node',
+    system: { recordCalls: true, container: () => ({}), ...system },
+    prepare,
+  } as Target;
   const world = await createProgramWorld(
     { target, variant: {}, roles: toyRoles, seed: 1, recorder, messages: true, ...options },
     toyDeployment(store, programs),
