@@ -82,12 +82,13 @@ const countCell = ({ total, worst }: Tally): Cell => ({ text: formatCount(total)
 function outageCells({ longest, outages }: Service, times: number): Cell[] {
   if (longest === undefined) return times === 0 ? [{ text: '' }, { text: '' }] : [notMeasured, notMeasured];
   const { value, margin } = longest;
+  if (value === 0) return [{ text: `< ${timeText(roundedUp(margin ?? 0))}` }, { text: '' }];
   const median = sizeOf(outages) === 1 ? value : Math.min(value, percentileIn(outages, 0.5) ?? 0);
   return [
     {
       text: `${margin === undefined ? '≥ ' : ''}${timeText(value)}`,
-      ...(margin !== undefined && { margin: `+${timeText(roundedUp(margin))}` }),
-      ...(value > 0 && { worst: longest }),
+      ...(margin !== undefined && margin > 0 && { margin: `+${timeText(roundedUp(margin))}` }),
+      worst: longest,
     },
     { text: timeText(median) },
   ];
@@ -107,7 +108,8 @@ const timeText = (time: Nanos): string => (time === 0 ? '0 s' : formatDuration(N
 export const costLegend = (world: WorldKind): string =>
   [
     `Times are ${world === 'sim' ? 'simulated' : 'real'}.`,
-    'An outage lasted at least as long as shown, and at most the time after its + longer, since no request was sent then.',
+    '+: an outage may have been this much longer, because no request was sent then.',
+    '<: none was seen, and a shorter one could hide between two requests.',
     '≥: it outlasted its run. –: too few requests to tell. Medians and latencies are rounded by up to 5%.',
   ].join(' ');
 

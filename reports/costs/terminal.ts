@@ -19,7 +19,7 @@ function linesOf({ target, world, costs }: ServiceCosts, isVerbose: boolean): st
   const rows = isVerbose || all.length <= shortRows + 1 ? all : all.slice(0, shortRows);
   const more = rows.length < all.length ? ` The report has ${counted(all.length - rows.length, 'more row')}.` : '';
   const clock = world === 'sim' ? 'simulated' : 'real';
-  const legend = `Lost writes, stale reads, and the longest ${clock} time without service, which may have been as much longer as its + says.${more}`;
+  const legend = `Lost writes, stale reads, and the longest ${clock} time without service. After + stands how much longer it may have been.${more}`;
   return [
     '',
     `What each fault cost ${visible(target)}`,
@@ -34,7 +34,7 @@ function cellsOf({ label, cells }: CostRow): string[] {
 }
 
 export const cellText = (cell: Cell | undefined): string =>
-  cell?.worst === undefined || cell.margin === undefined ? (cell?.text ?? '') : `${cell.text} ${cell.margin}`;
+  cell?.margin === undefined ? (cell?.text ?? '') : `${cell.text} ${cell.margin}`;
 
 function aligned(rows: readonly (readonly string[])[]): string[] {
   const widths = heads.map((_, column) => Math.max(...rows.map((cells) => cells[column]?.length ?? 0)));

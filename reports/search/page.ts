@@ -146,7 +146,7 @@ function failureCase(entry: ViolationEntry, context: Context): Case {
     sentence: text,
     label: status === 'known' ? 'A known failure.' : '',
     replay,
-    guarantee: guaranteeOf(anomaly.name),
+    guarantee: [anomaly.counterexample && 'Linearizability.', guaranteeOf(anomaly.name)].filter(Boolean).join(' '),
     histories:
       original === undefined
         ? fileOf('History', run)

@@ -203,3 +203,10 @@ it('a reset that only ends the backoff after a partition is no overlap', () => {
   const events = [{ at: 6 * second, node: '?', kind: 'note', name: 'remedy', data: [7] } as const];
   expect(measure({ ...history, events }).rows.map(({ cause }) => cause.kind)).toEqual(['fault', 'none']);
 });
+
+it('one request that hangs long after the heal is no outage of the other nodes', () => {
+  const hanging = request('write', 'n1', second, false, 10 * second);
+  const faults = nodes.map((node) => fault('kill', node, 1, 3));
+  const rows = rowsOf(measure(historyOf(1, [...served(0, 1), hanging, ...served(12, 13)], faults)));
+  expect(rows['all nodes are killed']?.writes.longest?.value).toBe(2 * second);
+});

@@ -76,12 +76,10 @@ function trafficOf(access: Access, faults: readonly Fault[], { history, view, cl
     (fault) =>
       fault.nemesis !== hookFault && (classOf(fault) === 'crash' || nodesHitBy(fault).length < header.nodes.length),
   );
-  function mustFail(time: Interval): readonly NodeId[] {
-    if (view.isRouted) return [];
-    const hit = disabling.filter(({ from, until = endedAt }) => from <= time.to && until >= time.from);
-    return clientNodes.filter((node) => !hit.some((fault) => nodesHitBy(fault).includes(node)));
-  }
-  return { ...requests, outages: outagesIn(requests, mustFail) };
+  const absences = disabling.flatMap((fault) =>
+    nodesHitBy(fault).map((node) => ({ node, from: fault.from, to: fault.until ?? endedAt })),
+  );
+  return { ...requests, outages: outagesIn(requests, { nodes: view.isRouted ? [] : clientNodes, absences }) };
 }
 
 function talliesOf(culprits: readonly Culprit[], seed: number): (culprit: Culprit) => Tally {

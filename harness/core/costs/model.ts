@@ -127,8 +127,9 @@ const addServices = (a: Service, b: Service): Service => ({
   latencies: addCounts(a.latencies, b.latencies),
 });
 
-/** Of equal values, that of the lower seed, as in `worstValues`. */
-function worseOf<Value extends Worst>(a: Value | undefined, b: Value | undefined): Value | undefined {
+/** Of equal values, that of the lower seed, as in `worstValues`. If no outage was seen, the one that could have been longer. */
+function worseOf<Value extends LongestOutage>(a: Value | undefined, b: Value | undefined): Value | undefined {
   if (a === undefined || b === undefined) return a ?? b;
-  return (b.value - a.value || a.seed - b.seed || a.at - b.at) > 0 ? b : a;
+  const unseen = a.value === 0 ? (b.margin ?? 0) - (a.margin ?? 0) : 0;
+  return (b.value - a.value || unseen || a.seed - b.seed || a.at - b.at) > 0 ? b : a;
 }

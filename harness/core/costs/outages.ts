@@ -52,8 +52,13 @@ export function requestsOf(
   return { served, returns: ascending(served.map(({ returnedAt = 0 }) => returnedAt)), unserved };
 }
 
-/** @param mustFail the nodes that might have served during a time */
-export function outagesIn({ returns, unserved }: Requests, mustFail: (time: Interval) => readonly NodeId[]): Outage[] {
+/** The nodes that must each have failed, unless a fault had taken them away at the time. */
+interface Servers {
+  readonly nodes: readonly NodeId[];
+  readonly absences: readonly Wait[];
+}
+
+export function outagesIn({ returns, unserved }: Requests, servers: Servers): Outage[] {
   const outages: Outage[] = [];
   let open: Wait[] = [];
   let next = 0;
@@ -64,7 +69,7 @@ export function outagesIn({ returns, unserved }: Requests, mustFail: (time: Inte
     open = [...open, ...unserved.slice(next, end)].filter(({ to }) => to > between.from);
     next = end;
     const waits = open.map((wait) => within(wait, between));
-    const shown = stretchesOf(waits).flatMap((stretch) => provenBy(stretch, mustFail(spanOf(stretch))) ?? []);
+    const shown = stretchesOf(waits).flatMap((stretch) => provenBy(stretch, servers) ?? []);
     const longest = maxBy(shown, ({ from, to }) => to - from);
     if (longest !== undefined && longest.to - longest.from >= shortestOutage) outages.push({ ...longest, between });
   }
@@ -97,11 +102,14 @@ function stretchesOf(waits: readonly Wait[]): (readonly Wait[])[] {
   return [waits.slice(0, longest.position), waits.slice(longest.position)].flatMap(stretchesOf);
 }
 
-/** The time in which all of these nodes failed. Without any, that in which a request did. */
-function provenBy(waits: readonly Wait[], nodes: readonly NodeId[]): Interval | undefined {
-  const byNode = groupBy(waits, ({ node }) => node);
+/** The time in which all of these nodes failed or were away. Without any, that in which a request failed. */
+function provenBy(waits: readonly Wait[], { nodes, absences }: Servers): Interval | undefined {
+  const whole = spanOf(waits);
+  const during = absences.filter(({ from, to }) => from <= whole.to && to >= whole.from);
+  const all = [...waits, ...during].sort((a, b) => a.from - b.from);
+  const byNode = groupBy(all, ({ node }) => node);
   if (nodes.some((node) => !byNode.has(node))) return undefined;
-  const spans = [waits, ...nodes.map((node) => byNode.get(node) ?? [])].map(spanOf);
+  const spans = [whole, ...nodes.map((node) => spanOf(byNode.get(node) ?? []))];
   const proven = { from: Math.max(...spans.map(({ from }) => from)), to: Math.min(...spans.map(({ to }) => to)) };
   return proven.to > proven.from ? proven : undefined;
 }

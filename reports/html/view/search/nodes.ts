@@ -71,7 +71,7 @@ function Lines({ log: { name, lines, file }, at, heading }: { log: Log; at: Nano
   const lineOf = (line: Line): unknown =>
     html`<p class=${line.isRemark ? 'remark' : undefined}><span class="when">${timestampText(line.at)}</span><span>${line.text}</span></p>`;
   if (lines.length === 0)
-    return html`<div class="log">${heading && html`<h3>${heading}</h3>`}<div class="quiet">It is empty.</div></div>`;
+    return html`<div class="log">${heading && html`<h3>${heading}</h3>`}<small class="quiet">It is empty.</small></div>`;
   return html`<div class="log">
     <div class="log-head">${heading && html`<h3>${heading}</h3>`}
       ${more('Earlier', now > before, { before: before + moreLines, after })}
@@ -79,7 +79,7 @@ function Lines({ log: { name, lines, file }, at, heading }: { log: Log; at: Nano
       ${file && html`<a href=${`./${encodeURI(file)}`}>Whole file</a>`}</div>
     ${lines.slice(Math.max(0, now - before), now).map(lineOf)}
     <p class="now"><span class="when">${timestampText(at)}</span></p>
-    <div class="quiet">${lines.slice(now, now + after).map(lineOf)}${lines.every(({ isRemark }) => isRemark) && 'The node has printed nothing.'}</div></div>`;
+    <div class="quiet">${lines.slice(now, now + after).map(lineOf)}${lines.every(({ isRemark }) => isRemark) && html`<small>The node has printed nothing.</small>`}</div></div>`;
 }
 
 const stacksOf = ({ node, at, groups, missing }: NodeStacks, chosen: Nanos): unknown =>
