@@ -47,7 +47,8 @@ export const failingMachines: RoundKind = {
   weightInTrials: (abilities) => (movesOf(abilities).some(isPromised) ? 32 : undefined),
   rates: [0.1, 0.4, 1],
   hookShare: 0.25,
-  endings: ['read', 'each-leads', 'each-leads'],
+  // What the fault has left behind may show only when the node has another role.
+  endings: ['each-leads'],
   isPossible: (abilities) => movesOf(abilities).length > 0,
   draw(swarm) {
     const { random, between } = swarm;
