@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import type { Browser } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { createStore } from '../../harness/histories/store.ts';
 import { readSuite } from '../../targets/catalogue/read-suite.ts';
 import type { Finding } from '../../targets/catalogue/results.ts';
@@ -172,8 +172,15 @@ describe.skipIf(lacksChromium('the server of runs'))('in a browser', () => {
     ['light', 1280],
     ['dark', 390],
   ] as const)('is accessible and works by keyboard: %s, %i px wide', async (colorScheme, width) => {
+    const running = join(root, '2026-12-23-020000-00000005');
+    mkdirSync(running, { recursive: true });
+    const { reporter, remove } = createLiveFile(running, (action) => action());
+    onTestFinished(remove);
+    reporter.start({ version: '0.1.0', world: 'sim', baseSeed: 1, seeds: 8, patterns: ['consensus/split-brain'] });
     const options = { colorScheme, viewport: { width, height: 900 }, bypassCSP: true };
     const { page, complaints } = await openPage(browser, address, options);
+    await page.getByText('Running now: 2026-12-23').waitFor();
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width);
     expect(await violationsIn(page)).toEqual([]);
     await page.getByRole('radio', { name: `before: ${ids[0]}` }).focus();
     await page.keyboard.press('Space');
