@@ -104,7 +104,7 @@ export function testStartUp(createWorld: CreateWorld): void {
       name: 'toy',
       clientRole: 'node',
       system: { container: () => ({}), ...(isInterrupted ? { ready } : hooks) },
-    } as Target;
+    } as unknown as Target;
     const recorder = createRecorder({ nodes, schedule: [] } as unknown as HistoryHeader);
     const options = { target, variant: {}, roles, seed: 1, recorder, messages: false, signal: interruption.signal };
     const started = createWorld(options, scripts).then((world) => world.close());
