@@ -22,7 +22,7 @@ export const common = {
   testTimeout: 300_000,
   hookTimeout: 300_000,
   // Without this, each project compiles the sources again.
-  experimental: { fsModuleCache: true },
+  fsModuleCache: true,
 };
 
 export const notSources = [...configDefaults.exclude, '**/dist/**', '**/.pitchpole/**'];

@@ -55,7 +55,7 @@ const PART = 'PITCHPOLE_DIFFERENTIAL_PART';
 
 const part = process.env[PART];
 if (part === undefined) await lead();
-else work(JSON.parse(part) as WorkShare, (tally) => process.send?.(tally));
+else await work(JSON.parse(part) as WorkShare, (tally) => process.send?.(tally));
 
 async function lead(): Promise<void> {
   const [small = 1_000_000, large = 20_000, first = 0, lost = 200_000] = process.argv.slice(2).map(Number);
@@ -96,7 +96,10 @@ async function lead(): Promise<void> {
   }
 }
 
-function work({ small, large, first, lost, part: own, parts }: WorkShare, report: (tally: Tally) => void): void {
+async function work(
+  { small, large, first, lost, part: own, parts }: WorkShare,
+  report: (tally: Tally) => void,
+): Promise<void> {
   const tally: Tally = {
     small: 0,
     large: 0,
@@ -118,7 +121,7 @@ function work({ small, large, first, lost, part: own, parts }: WorkShare, report
     report(tally);
     tally.failures = [];
   };
-  const ofSmall = smallSubjects();
+  const ofSmall = await smallSubjects();
   for (let seed = first + own; seed < first + small; seed += parts) {
     const { subject, of } = pick(ofSmall, seed);
     const operations = subject.source.small(of);
@@ -129,7 +132,7 @@ function work({ small, large, first, lost, part: own, parts }: WorkShare, report
     tally.small++;
     if (tally.small % 20 === 0 || tally.failures.length > 0) reportEvery(tally.small);
   }
-  const ofLarge = largeSubjects();
+  const ofLarge = await largeSubjects();
   for (let seed = first + own; tally.large < Math.ceil((large - own) / parts); seed += parts) {
     const { subject, of } = pick(ofLarge, seed);
     const operations = subject.source.large(of);

@@ -102,7 +102,7 @@ async function search(variant: VariantName, name: string, guided: boolean, baseS
   const mutator = createMutator(baseSeed, scenarioOf(flaw, 'sim', overrides));
   const test = testOf(flaw, variant);
   const paths = new Set<number>();
-  for (let first = 0; first < tries; ) {
+  for (let first = 0; first < tries;) {
     const end = Math.min(tries, mutator.endOf(first));
     const runs = range(first, end).map((run) => ({
       seed: seedOf(baseSeed, run),

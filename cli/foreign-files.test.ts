@@ -14,7 +14,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { sampled } from '../test/testing/sample.ts';
 import { runCli } from './testing/run-cli.ts';
@@ -85,7 +85,7 @@ test.each([
   [`convert shard/${history}.jsonl --to edn -o earlier/history.edn`, 'earlier'],
   ['new store', '.'],
 ])('`%s` leaves foreign files in %s unchanged', async (line, place) => {
-  const property = fc.asyncProperty(entriesOf(otherNames, 6), entriesOf(resultNames, 3), async (others, alike) => {
+  const property = fc.property(entriesOf(otherNames, 6), entriesOf(resultNames, 3), async (others, alike) => {
     const { code, err } = await runAmong([...others, ...alike], place, line);
     // Only a name like pitchpole's is a reason to refuse.
     expect(alike.length === 0 ? [0] : [0, 64, 65], err).toContain(code);

@@ -4,7 +4,7 @@ import { isBuiltin } from 'node:module';
 import { relative, resolve, sep } from 'node:path';
 import { build, transform } from 'esbuild';
 
-export const common = { bundle: true, platform: 'node', target: 'node20', format: 'esm', logLevel: 'warning' };
+export const common = { bundle: true, platform: 'node', target: 'node26', format: 'esm', logLevel: 'warning' };
 
 /** The modules that are loaded by their path: exports, the command, threads, child processes and the bundlers. */
 const entries = [

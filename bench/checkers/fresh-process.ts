@@ -11,8 +11,7 @@ import { timed } from '../shared/timed.ts';
 import { generate, type Plan } from './generate.ts';
 
 export type Task =
-  | { readonly task: 'cold' }
-  | ({ readonly task: 'generated'; readonly repetitions: Repetitions } & Plan);
+  { readonly task: 'cold' } | ({ readonly task: 'generated'; readonly repetitions: Repetitions } & Plan);
 
 /** A check is repeated until the repetitions reach this total time or this count. */
 export interface Repetitions {

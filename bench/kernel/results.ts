@@ -30,7 +30,7 @@ export async function* runTests(
   tests: readonly string[],
   start: (tests: readonly string[]) => Driver,
 ): AsyncGenerator<Result> {
-  for (let done = 0; done < tests.length; ) {
+  for (let done = 0; done < tests.length;) {
     const driver = start(tests.slice(done));
     const watchdog = setTimeout(driver.stop, limitMs);
     let [output, gaps] = [[] as string[], new Set<string>()];

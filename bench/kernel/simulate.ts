@@ -51,7 +51,7 @@ try {
 
 /** The simulation does not give a stream the time to write. */
 function print(text: string): void {
-  for (let rest = Buffer.from(`${text}\n`); rest.length > 0; ) {
+  for (let rest = Buffer.from(`${text}\n`); rest.length > 0;) {
     try {
       rest = rest.subarray(writeSync(1, rest));
     } catch (error) {

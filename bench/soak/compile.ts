@@ -26,7 +26,7 @@ export async function compileController(): Promise<Compiled> {
   const common = {
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     format: 'esm',
     logLevel: 'warning',
     // Bundled CommonJS libraries need `require`.

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Draft, historyOf, info, names, ok } from '../lib/history.fixture.ts';
 import { causal } from './causal.ts';
@@ -33,7 +33,7 @@ interface Step {
 /** Brute force: is there an order of all writes in which each read returns the last write in its causal past? */
 function isCausal(steps: readonly Step[]): boolean {
   const before = steps.map(() => new Set<number>());
-  for (let changed = true; changed; ) {
+  for (let changed = true; changed;) {
     changed = false;
     for (const [at, step] of steps.entries()) {
       const own = before[at] as Set<number>;
@@ -65,7 +65,7 @@ const orders = (all: readonly number[]): readonly (readonly number[])[] =>
     ? [[]]
     : all.flatMap((first) => orders(all.filter((other) => other !== first)).map((rest) => [first, ...rest]));
 
-test('agrees with a brute-force search over write orders', () => {
+test('agrees with a brute-force search over write orders', async () => {
   const step = fc.record({
     process: fc.nat(2),
     key: fc.constantFrom('a', 'b'),
@@ -73,7 +73,7 @@ test('agrees with a brute-force search over write orders', () => {
     reads: fc.boolean(),
   });
   const count = { valid: 0, invalid: 0, unknown: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 8 }), (drawn) => {
       const written = new Set<string>();
       const steps = drawn.filter(({ reads, key, value }) => {

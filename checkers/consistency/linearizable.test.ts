@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type Operation, unknownNode } from '../../harness/core/model/types.ts';
 import { sampled } from '../../test/testing/sample.ts';
@@ -200,7 +200,7 @@ function hasOrder(operations: readonly Operation[], state: unknown, left: readon
   });
 }
 
-test('agrees with brute force on small histories with few values, open operations and failures', () => {
+test('agrees with brute force on small histories with few values, open operations and failures', async () => {
   const value = fc.integer({ min: 1, max: 3 });
   const operation = fc.record({
     kind: fc.constantFrom('read', 'write', 'cas'),
@@ -210,7 +210,7 @@ test('agrees with brute force on small histories with few values, open operation
     lasts: fc.integer({ min: 1, max: 15 }),
     end: fc.constantFrom('ok', 'ok', 'ok', 'info', 'fail', 'open'),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(operation, { maxLength: 7 }), (drafts) => {
       // Times are distinct, because the checker treats equal times as concurrent.
       const operations = drafts.map(({ kind, value: written, from, at, lasts, end }, i): Draft => {

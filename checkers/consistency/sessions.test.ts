@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Draft, historyOf, info, names, ok } from '../lib/history.fixture.ts';
 import { sessions } from './sessions.ts';
@@ -37,14 +37,14 @@ test('is unknown if a value was written twice', () => {
   expect(check(write(1, 0), write(1, 10), read(1, 20)).valid).toBe('unknown');
 });
 
-test('agrees with a brute-force search over version orders', () => {
+test('agrees with a brute-force search over version orders', async () => {
   const step = fc.record({
     process: fc.nat(2),
     reads: fc.boolean(),
     value: fc.nat(3),
   });
   let rejected = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 9 }), (steps) => {
       const written = new Set<number>();
       const operations = steps.flatMap(({ process, reads, value }, at): Draft[] => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { milliseconds } from '../../harness/core/model/define.ts';
 import { event, fault, follows, historyOf, leads, names, note, ok } from '../lib/history.fixture.ts';
@@ -87,9 +87,9 @@ describe('overlapping primaries of different terms', () => {
   });
 });
 
-test('timeOutside agrees with counting tick by tick', () => {
+test('timeOutside agrees with counting tick by tick', async () => {
   const span = fc.tuple(fc.integer({ min: 0, max: 40 }), fc.integer({ min: 0, max: 40 }));
-  fc.assert(
+  await fc.assert(
     fc.property(span, fc.array(span, { maxLength: 5 }), ([a, b], spans) => {
       const from = Math.min(a, b);
       const until = Math.max(a, b);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { sampled } from '../../test/testing/sample.ts';
 import { type Draft, fail, historyOf, info, names, note, ok, open } from '../lib/history.fixture.ts';
@@ -140,9 +140,9 @@ test('counts every loss and lists the first few', () => {
   expect(verdict.anomalies).toHaveLength(5);
 });
 
-test('fails exactly if a value was dropped, duplicated or invented', () => {
+test('fails exactly if a value was dropped, duplicated or invented', async () => {
   const write = fc.constantFrom('ok', 'info', 'fail');
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(write, { minLength: 1, maxLength: 12 }),
       fc.array(fc.constantFrom('keep', 'keep', 'keep', 'drop', 'double'), { minLength: 12, maxLength: 12 }),
@@ -186,8 +186,8 @@ describe('with asynchronous replication', () => {
   };
   const validity = (lost: (value: number) => boolean) => dataLoss({ lossWithinMs: 100 }).check(run(lost)).valid;
 
-  test('a failover may lose only the writes within the bound', () => {
-    fc.assert(
+  test('a failover may lose only the writes within the bound', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 59 }), (value) => {
         expect(validity((written) => written === value)).toBe(value >= 49 ? 'valid' : 'invalid');
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { together } from '../../harness/core/model/verdict.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
@@ -18,9 +18,9 @@ function exactAtMost(events: number, trials: number, rate: number): number {
 }
 
 describe('the binomial tails', () => {
-  test('agree with the definition', () => {
+  test('agree with the definition', async () => {
     const rate = fc.integer({ min: 1, max: 99 }).map((percent) => percent / 100);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 60 }), fc.nat(60), rate, (trials, drawn, p) => {
         const events = Math.min(drawn, trials);
         const exact = exactAtMost(events, trials, p);

@@ -122,8 +122,7 @@ function isImplied(anomalyTypes: readonly string[], level: string, exact: readon
 }
 
 type Decided =
-  | Exclude<Decision, { verdict: 'valid' }>
-  | { readonly verdict: 'valid'; readonly order?: readonly number[] };
+  Exclude<Decision, { verdict: 'valid' }> | { readonly verdict: 'valid'; readonly order?: readonly number[] };
 
 interface Strategies {
   /** Anomalies that the dependency graph does not show. */
@@ -162,7 +161,7 @@ function settle(
   const implied = [...graph.not, ...graph.alsoNot].includes('update-serializable') ? ['G-update'] : [];
   // Probe the strongest remaining levels until none of them can be refuted.
   const known = new Set(requested === undefined ? decided : [...decided, level]);
-  for (let open = probes && requested?.verdict !== 'unknown'; open; ) {
+  for (let open = probes && requested?.verdict !== 'unknown'; open;) {
     open = false;
     for (const candidate of ruledOut([...types, ...implied]).strongest) {
       if (known.has(candidate)) continue;

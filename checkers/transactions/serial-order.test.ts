@@ -1,6 +1,6 @@
 /** Tests register transactions with and without a serial order, including cases that the dependency graph misses. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../harness/core/model/types.ts';
 import { sampled } from '../../test/testing/sample.ts';
@@ -95,9 +95,9 @@ describe('elle-ts and the search', () => {
     maxLength: 5,
   });
 
-  it('a history that elle-ts rejects has no order', () => {
+  it('a history that elle-ts rejects has no order', async () => {
     const rejected = { yes: 0, no: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(transactions, (drafts) => {
         let written = 0;
         const free = [0, 0, 0];

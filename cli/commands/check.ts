@@ -28,8 +28,7 @@ interface Flags {
 }
 
 type FileResult =
-  | CheckResult
-  | { readonly file: string; readonly verdict: 'unreadable' | 'unknown'; readonly because: string };
+  CheckResult | { readonly file: string; readonly verdict: 'unreadable' | 'unknown'; readonly because: string };
 
 export async function check(context: Context, paths: readonly string[], flags: Flags): Promise<number> {
   const { folder } = context;

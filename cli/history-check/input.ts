@@ -80,7 +80,7 @@ export async function withBytes<T>(input: Input, file: string, use: (bytes: Byte
   const reused = Buffer.allocUnsafeSlow(2 ** 20);
   const subarray = (from: number, to: number): Uint8Array => {
     const part = to - from <= reused.length ? reused.subarray(0, to - from) : Buffer.allocUnsafeSlow(to - from);
-    for (let done = 0; done < part.length; ) {
+    for (let done = 0; done < part.length;) {
       const count = readSync(descriptor, part, done, part.length - done, from + done);
       if (count === 0) {
         const message = `${file} became shorter while it was being read.`;

@@ -1,6 +1,6 @@
 /** Imported Kafka, counter and set histories get the verdicts that Jepsen's checkers give them. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Registry } from '../../controller/registry.ts';
 import { sampled } from '../../test/testing/sample.ts';
@@ -121,7 +121,7 @@ describe('kafka', () => {
     const offsets = Array.from({ length: 20 }, (_, offset) => offset);
     const log = [...offsets.flatMap((offset) => send(offset)), ...poll(9, offsets), ...poll(1, [7])];
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 6 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 6 }), async (steps) => {
         let next = 8;
         const polls = steps.flatMap(({ shift, type }) => {
           const offset = next + shift;
@@ -210,7 +210,7 @@ describe('counters', () => {
   it('counter-bounds agrees with the definition on random histories', async () => {
     const amount = ({ isAdd, value }: Concurrent): number => (isAdd ? (value % 5) - 1 : (value % 6) - 1);
     await fc.assert(
-      fc.asyncProperty(concurrent, async (all) => {
+      fc.property(concurrent, async (all) => {
         const reads = all.filter(({ isAdd, type }) => !isAdd && type === 'ok');
         const isInBounds = (read: Concurrent): boolean => {
           let sums = [0];
@@ -255,7 +255,7 @@ describe('sets', () => {
 
   it('set-full agrees with the definition on random histories', async () => {
     await fc.assert(
-      fc.asyncProperty(concurrent, async (all) => {
+      fc.property(concurrent, async (all) => {
         const adds = all.filter(({ isAdd }) => isAdd);
         const has = (read: Concurrent, add: Concurrent) => add.from < read.to && (read.value >> add.process) % 2 === 1;
         const fates = adds.map((add) => {

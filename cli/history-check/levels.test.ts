@@ -3,7 +3,7 @@
  * Random histories are compared with brute force.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { AppendOp, RegisterOp, Transaction } from 'pitchpole/elle-ts';
 import { describe, expect, it } from 'vitest';
 import { admits, levels as bruteLevels } from '../../checkers/elle/src/testing/brute-force.ts';
@@ -174,9 +174,9 @@ describe('random transactions on registers', () => {
     'causal-cerone',
     'read-atomic',
     'monotonic-atomic-view',
-  ] as const)('%s: agrees with brute force, as far as the level is decided', (level) => {
+  ] as const)('%s: agrees with brute force, as far as the level is decided', async (level) => {
     const seen = { valid: 0, invalid: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(transaction, { minLength: 2, maxLength: 5 }), (drawn) => {
         const operations = materialize(drawn);
         if (operations.every(({ completion }) => completion.type !== 'ok')) return;
@@ -220,14 +220,14 @@ describe('histories of a simulated database', () => {
       info: fc.constantFrom(0, 0, 20),
     });
   /** Asserts that no verdict is wrong and that few are unknown. */
-  const compare = <Op extends AppendOp | RegisterOp>(
+  const compare = async <Op extends AppendOp | RegisterOp>(
     level: string,
     most: number,
     simulate: (simulation: Simulation) => readonly Transaction<Op>[],
     isKept: (history: readonly Transaction<Op>[]) => boolean | undefined,
-  ): void => {
+  ): Promise<void> => {
     const seen = { valid: 0, invalid: 0, unknown: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(simulation(most), (how) => {
         const transactions = simulate(how).toSorted((a, b) => a.call - b.call);
         const kept = transactions.some(({ type }) => type === 'ok') ? isKept(transactions) : undefined;

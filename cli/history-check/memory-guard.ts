@@ -73,12 +73,12 @@ async function runInChild({ stderr, signal }: Context, job: Job, heap: number): 
     reject: false,
   });
   let reply: Reply | undefined;
-  child.on('message', (message: Reply | Progress) => {
+  child.nodeChildProcess.on('message', (message: Reply | Progress) => {
     if (!('share' in message)) reply = message;
     else if (!signal.aborted) showProgress(stderr, job.kind, job.file, message.share);
   });
   // Sending fails if the child has already died, which its result tells.
-  if (child.pid !== undefined) child.send(job, () => {});
+  if (child.pid !== undefined) child.nodeChildProcess.send(job, () => {});
   const { exitCode, signal: killedBy, stderr: log = '', cause } = await child;
   overwrite(stderr, '');
   if (reply !== undefined) {

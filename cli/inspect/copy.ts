@@ -16,7 +16,7 @@ export function copyEntries(entries: Iterable<DataEntry>, folder: string): numbe
     const file = openSync(copy, 'wx');
     try {
       for (const [offset, bytes] of content.extents) {
-        for (let done = 0; done < bytes.length; ) done += writeSync(file, bytes, done, undefined, offset + done);
+        for (let done = 0; done < bytes.length;) done += writeSync(file, bytes, done, undefined, offset + done);
       }
       ftruncateSync(file, content.size);
     } finally {

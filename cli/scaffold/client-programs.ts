@@ -22,7 +22,7 @@ export const languages: readonly Language[] = [
   {
     name: 'java',
     calls: 'src/main/java/Calls.java',
-    image: 'eclipse-temurin:21-jre',
+    image: 'eclipse-temurin:25-jre',
     command: ['java', '-Xmx256m', '-cp', '/app/client/classes:/app/client/*', 'Protocol'],
   },
   { name: 'python', calls: 'calls.py', image: 'python:3-slim', command: ['python3', '/app/client/calls.py'] },

@@ -19,15 +19,7 @@ const sizes = {
 } as const;
 
 export type Move =
-  | keyof typeof sizes
-  | 'first-start'
-  | 'start'
-  | 'stop'
-  | 'look'
-  | 'read-all'
-  | 'remove'
-  | 'compact'
-  | 'wait';
+  keyof typeof sizes | 'first-start' | 'start' | 'stop' | 'look' | 'read-all' | 'remove' | 'compact' | 'wait';
 
 /** A move as it was played. One that has not ended lasts for ever. */
 export interface PlayedMove extends Interval {

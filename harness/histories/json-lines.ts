@@ -24,7 +24,7 @@ export function forEachLine(
   let isFirst = true;
   for (const chunk of chunksOf(text)) {
     reader?.use(chunk, codeUnitsOf(chunk));
-    for (let from = 0; ; ) {
+    for (let from = 0; ;) {
       if (reader !== undefined && !isFirst && rest === '') from = reader.visitLines(from, visitParsed);
       const end = chunk.indexOf('\n', from);
       if (end < 0) {
@@ -65,7 +65,7 @@ class LineReader extends Shapes {
 
   /** Visits the lines from `from` on, and returns the position of the first one that it cannot read. */
   visitLines(from: number, visit: (line: HistoryLine) => void): number {
-    for (this.at = from; ; ) {
+    for (this.at = from; ;) {
       const start = this.at;
       const line = this.skips(before.invocation) ? this.invocation() : this.return();
       if (line === undefined) return start;

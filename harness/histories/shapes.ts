@@ -127,7 +127,7 @@ export class Shapes extends Scanner {
       this.at++;
       return [];
     }
-    for (let size = from; size < maxItems; ) {
+    for (let size = from; size < maxItems;) {
       size = this.smallNumbers(size);
       const value = this.value(size, depth);
       if (value === undefined) return undefined;

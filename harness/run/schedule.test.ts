@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, test } from 'vitest';
 import { at, during, every, fault, mix, nemesesOf, parallel, sequence, swarm } from '../core/faults/fault-plan.ts';
 import type { FaultPlan, FaultRule, Range, Span } from '../core/model/target.ts';
@@ -22,8 +22,8 @@ const rule: fc.Arbitrary<RangedRule> = fc
     ...(times === null ? {} : { times }),
   }));
 
-test('faults follow their rule: first time, end of the run, gaps and maximum count', () => {
-  fc.assert(
+test('faults follow their rule: first time, end of the run, gaps and maximum count', async () => {
+  await fc.assert(
     fc.property(rule, fc.integer(), fc.integer({ min: 1, max: 20_000 }), (one, seed, duration) => {
       const faults = drawSchedule([one], duration, createRandom(seed));
       expect(faults.length).toBeLessThanOrEqual(one.times ?? (one.gap === undefined ? 1 : duration));
@@ -40,8 +40,8 @@ test('faults follow their rule: first time, end of the run, gaps and maximum cou
   );
 });
 
-test('the same seed gives the same schedule, and another rule does not move the faults of the first', () => {
-  fc.assert(
+test('the same seed gives the same schedule, and another rule does not move the faults of the first', async () => {
+  await fc.assert(
     fc.property(rule, rule, fc.integer(), (one, other, seed) => {
       const draw = (rules: readonly FaultRule[]) => drawSchedule(rules, 10_000, createRandom(seed));
       expect(draw([one, other])).toEqual(draw([one, other]));
@@ -131,7 +131,7 @@ describe('fault plans', () => {
     expect(drawn(every(0, fault('a', 0)), 1, 1e12).length).toBeLessThanOrEqual(10_000);
   });
 
-  it('any plan stays within the run and is deterministic', () => {
+  it('any plan stays within the run and is deterministic', async () => {
     const span = fc.oneof(
       fc.nat(8000),
       range,
@@ -152,7 +152,7 @@ describe('fault plans', () => {
         fc.record({ swarm: fc.array(tie('plan'), { maxLength: 3 }) }),
       ),
     }));
-    fc.assert(
+    await fc.assert(
       fc.property(plan, fc.integer(), (one, seed) => {
         const faults = drawn(one, seed);
         expect(faults).toEqual(drawn(one, seed));

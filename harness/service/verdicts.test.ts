@@ -1,5 +1,5 @@
 // The rules of docs/reference/application-verdicts.md, on small histories. `test/applications/oracle` compares whole runs with what really happened.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Completion, History } from '../core/model/types.ts';
 import { resolveActions } from './actions/action.ts';
@@ -162,11 +162,11 @@ describe('at a missed deadline', () => {
 });
 
 describe('values', () => {
-  test('a ledger of any type and size passes exactly if no cent is missing', () => {
+  test('a ledger of any type and size passes exactly if no cent is missing', async () => {
     const text = (cents: bigint) => `${cents}e-2`;
     const types = fc.constantFrom<(cents: bigint) => unknown>(BigInt, String, text, (cents) => Number(cents) / 100);
     const amounts = fc.array(fc.bigInt(-(10n ** 13n), 10n ** 13n), { minLength: 1, maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(amounts, types, fc.bigInt(-1n, 1n), (parts, as, error) => {
         const ledger = { ...[...parts, parts.reduce((rest, part) => rest - part, error)].map((cents) => as(cents)) };
         expect(verdictOf(conserved('it', { read, total: 0 }), [after(ledger)]).valid).toBe(error ? 'invalid' : 'valid');

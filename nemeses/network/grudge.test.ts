@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Grudge } from '../../harness/core/faults/cluster.ts';
 import type { NodeId } from '../../harness/core/model/types.ts';
@@ -11,8 +11,8 @@ const sees = (grudge: Grudge, nodes: readonly NodeId[], node: NodeId): NodeId[] 
   nodes.filter((other) => !drops(grudge, node, other));
 
 describe('shapes', () => {
-  test('halves: every node is on one side, the larger side is a majority, and no packet crosses', () => {
-    fc.assert(
+  test('halves: every node is on one side, the larger side is a majority, and no packet crosses', async () => {
+    await fc.assert(
       fc.property(clusters, ([nodes, random]) => {
         const [larger, smaller] = halves(nodes, random);
         expect([...larger, ...smaller].toSorted()).toEqual(nodes.toSorted());
@@ -26,8 +26,8 @@ describe('shapes', () => {
     );
   });
 
-  test('majorities ring: links are symmetric, and each node sees a different majority', () => {
-    fc.assert(
+  test('majorities ring: links are symmetric, and each node sees a different majority', async () => {
+    await fc.assert(
       fc.property(clusters, ([nodes, random]) => {
         const grudge = majoritiesRing(nodes, random);
         expect(grudge === undefined).toBe(nodes.length < 4);
@@ -49,8 +49,8 @@ describe('shapes', () => {
     expect(nodes.map((node) => sees(grudge, nodes, node).length)).toEqual([3, 3, 3, 3, 3]);
   });
 
-  test('bridge: the middle node sees all nodes, and the two sides do not see each other', () => {
-    fc.assert(
+  test('bridge: the middle node sees all nodes, and the two sides do not see each other', async () => {
+    await fc.assert(
       fc.property(clusters, ([nodes, random]) => {
         const drawn = bridge(nodes, random);
         expect(drawn === undefined).toBe(nodes.length < 3);

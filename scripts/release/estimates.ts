@@ -247,7 +247,7 @@ const seconds: Readonly<Record<string, number>> = {
 
   'containers/test/search/breaks/all': 1500,
   'containers/test/search/breaks/correct': 600,
-  'containers/test/package/node-24': 1200,
+  'containers/test/package/readme-commands': 1200,
 
   'platforms/desktop': 480,
   'platforms/first-run': 320,

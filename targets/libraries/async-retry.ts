@@ -10,7 +10,7 @@ type AsyncRetry = (
   options: { readonly [name: string]: unknown },
 ) => Promise<void>;
 
-const library: Package = { name: 'async-retry', major: 1 };
+const library: Package = { name: 'async-retry', majors: [1] };
 const version = 'async-retry 1.3.3';
 
 export const asyncRetry = defineTarget({

@@ -23,7 +23,7 @@ const reference = {
   /** Abort each request at its own timeout. */
   endsRequests: true,
 } as const;
-const library: Package = { name: 'bottleneck', major: 2 };
+const library: Package = { name: 'bottleneck', majors: [2] };
 const version = 'bottleneck 2.19.5';
 const overflow = 2;
 

@@ -105,7 +105,7 @@ function samplingBreaker({ SamplingBreaker }: Cockatiel, { clock }: Environment,
   };
 }
 
-const library: Package = { name: 'cockatiel', major: 3 };
+const library: Package = { name: 'cockatiel', majors: [4, 3] };
 const version = 'cockatiel 3.2.1';
 
 const breaking = definePattern({

@@ -37,11 +37,11 @@ it('each flaw has a reproduction that imports only its library and Node.js', () 
 });
 
 it('treats another major version as not installed', () => {
-  expect(installOf({ name: 'vitest', major: 1 })()).toBe('npm install --save-dev vitest@1');
+  expect(installOf({ name: 'vitest', majors: [1] })()).toBe('npm install --save-dev vitest@1');
 });
 
 it('gives the install command for a missing library', () => {
-  const install = installOf({ name: 'no-such-library-anywhere', major: 2 });
+  const install = installOf({ name: 'no-such-library-anywhere', majors: [2] });
   expect(install()).toBe('npm install --save-dev no-such-library-anywhere@2');
   expect(() => refuseUninstalled({ name: 'no-such-library-anywhere', install })).toThrow(
     '`no-such-library-anywhere` is not installed',

@@ -35,7 +35,7 @@ const reference = {
   /** Let the cache load missing values, with `fetch` and `fetchMethod`. */
   fetches: true,
 } as const;
-const library: Package = { name: 'lru-cache', major: 11 };
+const library: Package = { name: 'lru-cache', majors: [11] };
 const version = 'lru-cache 11.6.2';
 
 /** A write invalidates the query in flight and the next read starts another, so a few concurrent queries are legal. */

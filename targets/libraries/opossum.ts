@@ -71,7 +71,7 @@ function opossumGuard(environment: Environment, variant: VariantSettings): Guard
   };
 }
 
-const library: Package = { name: 'opossum', major: 9 };
+const library: Package = { name: 'opossum', majors: [10, 9] };
 const version = 'opossum 9.0.0';
 const capacity = 10;
 

@@ -22,7 +22,7 @@ const reference = {
   /** Reject calls instead of queueing them. */
   isBounded: true,
 } as const;
-const library: Package = { name: 'p-limit', major: 7 };
+const library: Package = { name: 'p-limit', majors: [7] };
 const version = 'p-limit 7.3.3';
 
 export const pLimit = defineTarget({

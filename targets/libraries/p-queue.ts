@@ -22,7 +22,7 @@ const reference = {
   /** Abort each request at its own timeout. */
   endsRequests: true,
 } as const;
-const library: Package = { name: 'p-queue', major: 9 };
+const library: Package = { name: 'p-queue', majors: [10, 9] };
 const version = 'p-queue 9.3.5';
 
 export const pQueue = defineTarget({

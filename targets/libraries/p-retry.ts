@@ -9,7 +9,7 @@ interface PRetry {
   default(attempt: () => Promise<void>, options: { readonly [name: string]: unknown }): Promise<void>;
 }
 
-const library: Package = { name: 'p-retry', major: 7 };
+const library: Package = { name: 'p-retry', majors: [9, 7] };
 const version = 'p-retry 7.1.1';
 
 export const pRetry = defineTarget({

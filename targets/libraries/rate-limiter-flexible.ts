@@ -35,7 +35,7 @@ const reference = {
   /** Block with `block()` instead of a penalty that exceeds the limit. */
   blocks: true,
 } as const;
-const library: Package = { name: 'rate-limiter-flexible', major: 11 };
+const library: Package = { name: 'rate-limiter-flexible', majors: [11] };
 const version = 'rate-limiter-flexible 11.6.2';
 
 const limiterNode: NodeFactory = (environment, variant) => {

@@ -37,7 +37,7 @@ export async function bundle({ entry, texts = new Map() }: BuildOptions): Promis
     stdin: { contents: entry.text, resolveDir: entry.folder, loader: 'ts' },
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     format: 'esm',
     write: false,
     logLevel: 'silent',

@@ -29,9 +29,7 @@ export interface Answers {
 }
 
 export type WorkerMessage =
-  | { readonly ran: true }
-  | { readonly answer: Answers[keyof Answers] }
-  | { readonly error: string };
+  { readonly ran: true } | { readonly answer: Answers[keyof Answers] } | { readonly error: string };
 
 const { target, builds, registry } = workerData as MutantWorkerData;
 const mutants = createSwitch();

@@ -1,5 +1,5 @@
 /** A search that saw a failure never passes, whatever the other trials and shards saw. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { exitCodeOfSuite } from '../../controller/results/outcome.ts';
 import { mergeShards } from '../../controller/suite/merge.ts';
@@ -73,7 +73,7 @@ it.each(Object.keys(plants) as (keyof typeof plants)[])(
   'one trial with a planted %s fails the merged search',
   async (kind) => {
     await fc.assert(
-      fc.asyncProperty(setups, plants[kind] as fc.Arbitrary<Flaw>, async (setup, flaw) => {
+      fc.property(setups, plants[kind] as fc.Arbitrary<Flaw>, async (setup, flaw) => {
         const trials = setup.shards * seedsPerShard;
         const only = await idOn(serviceOf(setup, []), flaw.node ?? 'n1', 1 + (setup.trial % trials));
         const merged = await searchOf(serviceOf(setup, [{ ...flaw, only }]), setup.shards);

@@ -1,5 +1,5 @@
 /** Property tests check how often each verdict came. With the few cases of a sample, that would fail by chance. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isSample } from './sample.ts';
 
 if (isSample) fc.configureGlobal({ seed: 1 });

@@ -5,10 +5,7 @@ runs:
   steps:
     - uses: actions/setup-node@v7
       with:
-        node-version: 20
-    # npm 10 runs the build on `npm pack --ignore-scripts`, which would delete `dist` while other tests use it.
-    - run: npm install --global npm@11
-      shell: bash
+        node-version: 26
     # For Docker Compose 5 and for the images that come from conda-forge.
     - uses: mamba-org/setup-micromamba@v2
       with:

@@ -1,6 +1,6 @@
 // Compares the search with each level's definition by brute force. The test also fails if over 1% of the verdicts are
 // unknown.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { decideRegister } from './decide.ts';
 import { randomBelow } from './testing/database.ts';
@@ -67,9 +67,9 @@ describe('the search agrees with the definition', () => {
     ['read-committed', 6],
   ])(
     '%s, with up to %d transactions',
-    (level, limit) => {
+    async (level, limit) => {
       const seen = { valid: 0, invalid: 0, unknown: 0 };
-      fc.assert(
+      await fc.assert(
         fc.property(fc.integer(), (seed) => {
           const history = drawHistory(seed, limit);
           const { verdict } = decideRegister(history, level);

@@ -29,7 +29,7 @@ export function closedAntiDependencies(
   }
   candidates.sort((a, b) => b.from - a.from || a.edge - b.edge);
   const mask = new Int32Array(graph.size);
-  for (let first = 0; first < candidates.length && found.length < limit; ) {
+  for (let first = 0; first < candidates.length && found.length < limit;) {
     let end = first;
     let bits = 0;
     let lowest = components.count;

@@ -2,7 +2,7 @@
 // and be named correctly, and every existing type must be reported or implied. The exception is that G0 or G1c may mask
 // G-nonadjacent and G2, because they rule out the same models and more.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { sampled } from '../../../test/testing/sample.ts';
 import { cycleName, cycleType, GNonadjacent, impliedTypes, kinds } from './classify.ts';
@@ -36,8 +36,8 @@ const arrows = fc.uniqueArray(arrow, {
   selector: ({ from, to, type }) => `${from} ${to} ${type}`,
 });
 
-test('every cycle that is found exists, and every one that exists is found or implied', () => {
-  fc.assert(
+test('every cycle that is found exists, and every one that exists is found or implied', async () => {
+  await fc.assert(
     fc.property(arrows, fc.boolean(), (list, barriers) => {
       const found = findCycles(toGraph(encode(list, barriers), size));
       for (const { nodes, types, type } of found) {
@@ -67,8 +67,8 @@ test('every cycle that is found exists, and every one that exists is found or im
   );
 });
 
-test('a hub leads from each reader to every writer but itself', () => {
-  fc.assert(
+test('a hub leads from each reader to every writer but itself', async () => {
+  await fc.assert(
     fc.property(fc.uniqueArray(fc.nat(19), { minLength: 1 }), fc.nat(19), (writers, reader) => {
       writers.sort((a, b) => a - b);
       const edges = collectEdges(20, 1);
@@ -80,8 +80,8 @@ test('a hub leads from each reader to every writer but itself', () => {
   );
 });
 
-test('components are the sets of mutually reachable nodes, in reverse topological order', () => {
-  fc.assert(
+test('components are the sets of mutually reachable nodes, in reverse topological order', async () => {
+  await fc.assert(
     fc.property(arrows, (list) => {
       const edges = encode(list, false);
       const { of, ...components } = stronglyConnected(toGraph(edges, size), ~0);

@@ -2,7 +2,7 @@
 // anomalies that it allows must be found, and renaming or reordering must not matter. Tests that expect an anomaly use
 // fixed seeds, because a random run may have none.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { sampled } from '../../../test/testing/sample.ts';
 import { checkListAppend } from './list-append.ts';
@@ -26,8 +26,8 @@ const simulation = (...isolations: Simulation['isolation'][]): fc.Arbitrary<Simu
   });
 
 describe('a serial database', () => {
-  test('is strict serializable, on lists', () => {
-    fc.assert(
+  test('is strict serializable, on lists', async () => {
+    await fc.assert(
       fc.property(simulation('serial'), (options) => {
         expect(checkListAppend(simulateLists(options))).toMatchObject({ anomalyTypes: [], verdict: 'valid' });
       }),
@@ -41,8 +41,8 @@ describe('a serial database', () => {
     { sequentialKeys: true },
     { linearizableKeys: true },
     { wfr: true, sequentialKeys: true, linearizableKeys: true },
-  ])('is strict serializable, on registers with %j', (options) => {
-    fc.assert(
+  ])('is strict serializable, on registers with %j', async (options) => {
+    await fc.assert(
       fc.property(simulation('serial'), (status) => {
         expect(checkRegister(simulateRegisters(status), options)).toMatchObject({ anomalyTypes: [], verdict: 'valid' });
       }),
@@ -52,8 +52,8 @@ describe('a serial database', () => {
 });
 
 describe('a snapshot-isolated database', () => {
-  test('satisfies strong snapshot isolation', () => {
-    fc.assert(
+  test('satisfies strong snapshot isolation', async () => {
+    await fc.assert(
       fc.property(simulation('snapshot'), (options) => {
         const consistency = ['strong-snapshot-isolation'];
         expect(checkListAppend(simulateLists(options), { consistency }).verdict).toBe('valid');
@@ -74,8 +74,8 @@ describe('a snapshot-isolated database', () => {
 
 describe('a read-committed database', () => {
   // Registers only: a list with an uncommitted append has no well-defined position for concurrent appends.
-  test('satisfies strong read committed', () => {
-    fc.assert(
+  test('satisfies strong read committed', async () => {
+    await fc.assert(
       fc.property(simulation('read-committed'), (options) => {
         const consistency = ['strong-read-committed'];
         expect(checkRegister(simulateRegisters(options), { consistency, wfr: true }).verdict).toBe('valid');
@@ -113,8 +113,8 @@ test('a database without any isolation shows nearly every anomaly of lists', () 
   );
 });
 
-test('each step of a cycle matches the history', () => {
-  fc.assert(
+test('each step of a cycle matches the history', async () => {
+  await fc.assert(
     fc.property(simulation('chaos', 'snapshot', 'read-committed', 'serial'), (options) => {
       const history = simulateLists(options);
       for (const { cycle = [], transactions } of checkListAppend(history).anomalies) {
@@ -130,8 +130,8 @@ test('each step of a cycle matches the history', () => {
 describe('the result does not depend on', () => {
   const chaos = simulation('chaos', 'snapshot', 'read-committed');
 
-  test('earlier checks', () => {
-    fc.assert(
+  test('earlier checks', async () => {
+    await fc.assert(
       fc.property(chaos, (options) => {
         expect(checkListAppend(simulateLists(options))).toEqual(checkListAppend(simulateLists(options)));
       }),
@@ -139,8 +139,8 @@ describe('the result does not depend on', () => {
     );
   });
 
-  test('the names of keys, values and processes, or the clock', () => {
-    fc.assert(
+  test('the names of keys, values and processes, or the clock', async () => {
+    await fc.assert(
       fc.property(chaos, (options) => {
         const history = simulateLists(options);
         const renamed = history.map((t) => ({
@@ -156,8 +156,8 @@ describe('the result does not depend on', () => {
     );
   });
 
-  test('the order in which transactions are listed', () => {
-    fc.assert(
+  test('the order in which transactions are listed', async () => {
+    await fc.assert(
       fc.property(chaos, fc.integer(), (options, seed) => {
         const history = simulateLists(options);
         const below = randomBelow(seed);

@@ -2,7 +2,7 @@
 // that it rules out is violated. For lists it must also be complete, because a list read reveals its whole past. For
 // registers it may miss a violation.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { sampled } from '../../../test/testing/sample.ts';
 import { checkListAppend } from './list-append.ts';
@@ -36,8 +36,8 @@ const coarse = <Op>(history: readonly Transaction<Op>[], grain: number): Transac
   }));
 
 describe('lists', () => {
-  test('a level is ruled out exactly if no order satisfies it', () => {
-    fc.assert(
+  test('a level is ruled out exactly if no order satisfies it', async () => {
+    await fc.assert(
       fc.property(simulation('chaos', 'snapshot', 'read-committed'), fc.constantFrom(1, 2), (options, grain) => {
         const history = coarse(simulateLists(options), grain);
         const result = checkListAppend(history);
@@ -54,8 +54,8 @@ describe('lists', () => {
     );
   });
 
-  test('a corrupted read is ruled out exactly if no order explains it', () => {
-    fc.assert(
+  test('a corrupted read is ruled out exactly if no order explains it', async () => {
+    await fc.assert(
       fc.property(simulation('serial'), fc.integer(), (options, seed) => {
         const history = damage(simulateLists(options), randomBelow(seed));
         const result = checkListAppend(history);
@@ -78,8 +78,8 @@ describe('registers', () => {
     ['if keys are linearizable', { linearizableKeys: true }, ['strict-serializable']],
     ['with all of these', { wfr: true, sequentialKeys: true, linearizableKeys: true }, ['strict-serializable']],
   ];
-  test.each(cases)('only violated levels are ruled out, %s', (_, options, checkedLevels) => {
-    fc.assert(
+  test.each(cases)('only violated levels are ruled out, %s', async (_, options, checkedLevels) => {
+    await fc.assert(
       fc.property(
         simulation('chaos', 'snapshot', 'read-committed', 'serial'),
         fc.constantFrom(1, 2),

@@ -1,6 +1,6 @@
 // Compares the checker with brute force on every model.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sampled } from '../../../test/testing/sample.ts';
 import { checkOperations } from './check.ts';
@@ -18,9 +18,9 @@ describe.each(Object.entries(kinds))('%s', (_, kind) => {
 });
 
 function check<S, I, O>(kind: Kind<S, I, O>): void {
-  it('agrees with brute force, and its evidence holds', () => {
+  it('agrees with brute force, and its evidence holds', async () => {
     const verdicts = { valid: 0, invalid: 0, unknown: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(histories(kind), (operations) => {
         const result = checkOperations(kind.model, operations);
         verdicts[result.verdict]++;

@@ -146,7 +146,7 @@ function* searchInTurns<S, I, O>(part: Partition<S, I, O>, meter: Meter, options
 function dive<S, I, O>(search: StateSearch<S, I, O>, meter: Meter): boolean | undefined {
   const { space } = search;
   const slice = search.problem.operations.length;
-  for (let before = -1; ; ) {
+  for (let before = -1; ;) {
     const from = space.size;
     const outcome = meter.run(search, slice);
     if (outcome !== undefined || space.size === from) return outcome;

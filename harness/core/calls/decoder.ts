@@ -108,7 +108,7 @@ export function createDecoder(listener: ExchangeListener, isJoinedMidway = false
   return {
     request(bytes, at) {
       now = at;
-      for (let rest = bytes; rest !== ''; ) rest = read(rest);
+      for (let rest = bytes; rest !== '';) rest = read(rest);
     },
     reply(bytes, at) {
       now = at;

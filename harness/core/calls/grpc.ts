@@ -92,7 +92,7 @@ const maxDepth = 8;
 /** As `protoc --decode_raw` shows it: `{1: "ann", 2: {1: 7}}`. Returns undefined if the bytes are not a message. */
 function showMessage(bytes: Bytes, depth: number, isCut: boolean): string | undefined {
   const shown: string[] = [];
-  for (const fields = cursorOf(bytes); !fields.isAtEnd(); ) {
+  for (const fields = cursorOf(bytes); !fields.isAtEnd();) {
     const tag = fields.varint();
     const value = tag < 8 ? undefined : showField(fields, tag % 8, depth, isCut);
     if (value === undefined) return undefined;

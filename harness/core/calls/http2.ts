@@ -72,7 +72,7 @@ function* readFrames(exchanges: Exchanges, streams: Map<number, Stream>, side: S
 
 /** Reads the rest of a header block. Returns undefined if it is malformed or too long. */
 function* readContinued(start: Bytes): Parser<Bytes | undefined> {
-  for (let block = start; block.length < maxLongRead; ) {
+  for (let block = start; block.length < maxLongRead;) {
     const header = yield 9;
     if (header.charCodeAt(3) !== frames.continuation) break;
     block += yield* readLong(bigEndian(header, 0, 3));

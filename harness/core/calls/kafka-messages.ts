@@ -50,7 +50,7 @@ const attributes = { compression: 7, control: 32 };
 /** The first records as `key: value`. The markers that end a transaction are left out. */
 export function showRecords(records: Bytes): string[] {
   const shown: string[] = [];
-  for (const batches = cursorOf(records); !batches.isAtEnd() && shown.join().length < maxExcerpt; ) {
+  for (const batches = cursorOf(records); !batches.isAtEnd() && shown.join().length < maxExcerpt;) {
     const [_offset, batch] = [batches.bytes(8), batches.sized(4)];
     const [magic, bits] = [bigEndian(batch, 4, 1), bigEndian(batch, 9, 2)];
     if (magic !== 2 || bits & attributes.compression) shown.push(`<${batch.length} bytes>`);

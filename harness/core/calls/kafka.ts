@@ -29,7 +29,7 @@ export function kafka(exchanges: Exchanges, topics: Topics): Parsers {
 
   function* requests(): Parser {
     // After the first version of the SASL handshake, the login's messages have no header.
-    for (let mayBeBare = false; !exchanges.isFull(); ) {
+    for (let mayBeBare = false; !exchanges.isFull();) {
       const size = bigEndian(yield 4, 0, 4);
       if (size > maxMessage) return;
       const fields = cursorOf(yield* readLong(size));

@@ -85,7 +85,7 @@ function documentOf(header: Bytes, body: Bytes): Document {
       const section = documentAt(at + 1);
       const [name = ''] = section.slice(4).split('\0', 1);
       const documents: Document[] = [];
-      for (let next = 5 + name.length; next < section.length && documents.length < maxShown; ) {
+      for (let next = 5 + name.length; next < section.length && documents.length < maxShown;) {
         const bytes = documentAt(at + 1 + next);
         documents.push(parse(bytes));
         next += bytes.length;

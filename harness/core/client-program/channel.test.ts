@@ -19,7 +19,7 @@ function setUp() {
     fail: (error) => failures.push(error),
   });
   function wait(duration: number): void {
-    for (const end = now + seconds(duration); now < end; ) {
+    for (const end = now + seconds(duration); now < end;) {
       now += seconds(1);
       const due = timers.filter(({ at }) => at <= now);
       timers = timers.filter(({ at }) => at > now);

@@ -15,7 +15,7 @@ export function withCurrentOutputs(
 ): Generator {
   return {
     next(context): Step {
-      for (let rest = script; ; ) {
+      for (let rest = script; ;) {
         const step = rest.next(context);
         if (step.kind === 'done') return step;
         const carried = step.kind === 'invoke' ? stepInputOf(step.invocation) : undefined;

@@ -210,8 +210,7 @@ export const untilOk = (invocation: Invocation, { attempts, pause }: UntilOkOpti
   trying({ invocation, pause: toNanos(pause, 'pause') }, attempts, { kind: 'idle', notBefore: 0 });
 
 type Trying =
-  | { readonly kind: 'idle'; readonly notBefore: Nanos }
-  | { readonly kind: 'pending'; readonly thread: number };
+  { readonly kind: 'idle'; readonly notBefore: Nanos } | { readonly kind: 'pending'; readonly thread: number };
 
 function trying(
   plan: { readonly invocation: Invocation; readonly pause: Nanos },

@@ -1,5 +1,5 @@
 /** Property tests for arbitrarily nested combinators. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Invocation } from '../model/types.ts';
 import { createRandom } from '../util/random.ts';
@@ -44,8 +44,8 @@ const latencies = {
   most: 300,
 };
 
-test('purity: driving a generator does not change it, and the same draws give the same operations', () => {
-  fc.assert(
+test('purity: driving a generator does not change it, and the same draws give the same operations', async () => {
+  await fc.assert(
     fc.property(trees, fc.integer(), (tree, seed) => {
       const context = () => ({ now: 0, random: createRandom(seed), free: [0, 1, 2], threads: 3, nodes: ['n1', 'n2'] });
       const { next: _, ...before } = { next: undefined, ...tree.next(context()) };
@@ -59,8 +59,8 @@ test('purity: driving a generator does not change it, and the same draws give th
   );
 });
 
-test('every bounded generator ends: it is done once all its operations have completed', () => {
-  fc.assert(
+test('every bounded generator ends: it is done once all its operations have completed', async () => {
+  await fc.assert(
     fc.property(trees, fc.integer(), (tree, seed) => {
       const { operations, doneAt } = drive(tree, { ...latencies, most: 20_000, seed });
       expect(operations.length).toBeLessThan(20_000);

@@ -193,16 +193,7 @@ export interface Message {
 
 /** The protocol of a call. With `tls` and `tcp` the content is unknown, and calls are numbered. */
 export type CallProtocol =
-  | 'postgres'
-  | 'mysql'
-  | 'redis'
-  | 'mongodb'
-  | 'amqp'
-  | 'kafka'
-  | 'grpc'
-  | 'http'
-  | 'tls'
-  | 'tcp';
+  'postgres' | 'mysql' | 'redis' | 'mongodb' | 'amqp' | 'kafka' | 'grpc' | 'http' | 'tls' | 'tcp';
 
 /** A request from one node or helper to another, with its reply. Logins and authorization headers are never recorded. */
 export interface Call {

@@ -1,14 +1,8 @@
-/** `Map.groupBy`, which Node.js 20 lacks. */
-export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, [Item, ...Item[]]> {
-  const groups = new Map<Key, [Item, ...Item[]]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
-}
+/** `Map.groupBy`, with a type that says that no group is empty. */
+export const groupBy = Map.groupBy as <Item, Key>(
+  items: Iterable<Item>,
+  keyOf: (item: Item) => Key,
+) => Map<Key, [Item, ...Item[]]>;
 
 /** Splits items into those with the same key. Groups and their items keep their order. */
 export const groupsOf = <Item>(items: readonly Item[], keyOf: (item: Item) => string): readonly [Item, ...Item[]][] => [

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createForkingRandom, createRandom } from './random.ts';
 
@@ -17,8 +17,8 @@ describe('seeded randomness', () => {
     expect(parent.split('disk').int(0, 1_000_000)).not.toBe(early);
   });
 
-  it('keeps integers within their bounds, inclusive', () => {
-    fc.assert(
+  it('keeps integers within their bounds, inclusive', async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.integer({ min: -1000, max: 1000 }), fc.nat(50), (seed, min, width) => {
         const random = createRandom(seed);
         const drawn = Array.from({ length: 20 }, () => random.int(min, min + width));
@@ -40,8 +40,8 @@ describe('seeded randomness', () => {
     expect(Math.abs(sum / count - 10)).toBeLessThan(0.36);
   });
 
-  it('shuffles into a permutation and leaves the original alone', () => {
-    fc.assert(
+  it('shuffles into a permutation and leaves the original alone', async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.array(fc.integer()), (seed, items) => {
         const before = [...items];
         const shuffled = createRandom(seed).shuffle(items);

@@ -1,7 +1,7 @@
 /** Compares the EDN reader with the `edn-data` library, and tests malformed input. */
 
 import { parseEDNString } from 'edn-data';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sampled } from '#test/testing/sample';
 import type { Json } from '../../core/model/types.ts';
@@ -58,8 +58,8 @@ const { edn } = fc.letrec<{ edn: string; list: string; map: string }>((tie) => (
 }));
 
 describe('an EDN value', () => {
-  it('is parsed as the library parses it', () => {
-    fc.assert(
+  it('is parsed as the library parses it', async () => {
+    await fc.assert(
       fc.property(edn, (source) => {
         expect(read(source)).toEqual(libraryRead(source));
       }),

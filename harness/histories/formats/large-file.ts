@@ -63,7 +63,7 @@ const [newline, closeCurly] = [10, 125];
 
 /** Cuts after a newline, or else after a `}`. The last block is longer than the others, so that it has all of a closing remark. */
 function* blocksOf(bytes: Bytes, file: string, size: number): Generator<Buffer> {
-  for (let from = 0, span = size; from < bytes.length; ) {
+  for (let from = 0, span = size; from < bytes.length;) {
     const isLast = from + span + size >= bytes.length;
     const part = bytes.subarray(from, isLast ? bytes.length : from + span);
     const block = Buffer.from(part.buffer, part.byteOffset, part.length);

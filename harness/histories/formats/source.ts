@@ -15,8 +15,7 @@ import { withoutSurroundings } from './pasted.ts';
 export const largest = 400_000_000;
 
 export type Source =
-  | { readonly kind: 'text'; readonly text: string }
-  | { readonly kind: 'dbcop-binary'; readonly bytes: Uint8Array };
+  { readonly kind: 'text'; readonly text: string } | { readonly kind: 'dbcop-binary'; readonly bytes: Uint8Array };
 
 /** Throws a HarnessError (`bad-input`). */
 export function sourceOf(packed: Uint8Array, file: string, maxBytes = largest): Source {

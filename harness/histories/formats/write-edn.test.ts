@@ -1,6 +1,6 @@
 /** A history survives a round trip through EDN, as far as EDN can represent it. */
 import { parseEDNString } from 'edn-data';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Completion, History, Json, Operation } from '../../core/model/types.ts';
 import { readEdn } from './edn.ts';
@@ -112,8 +112,8 @@ const byId = (operations: readonly Operation[]): Operation[] =>
   operations.toSorted((a, b) => Number((a.input as Json[])[0]) - Number((b.input as Json[])[0]));
 
 describe('read(write(history))', () => {
-  it('preserves operations, outcomes, real-time order and concurrency', () => {
-    fc.assert(
+  it('preserves operations, outcomes, real-time order and concurrency', async () => {
+    await fc.assert(
       fc.property(history, (original) => {
         fc.pre(original.operations.length > 0);
         const operations = byId(readEdn(written(original), 'x').operations);

@@ -61,7 +61,7 @@ function* inOrder(history: History): Generator<Line> {
   );
   const processes = createProcesses(history.operations);
   let fault = 0;
-  for (let at = 0; at < moments.length; ) {
+  for (let at = 0; at < moments.length;) {
     const time = moments[at]?.time ?? 0;
     let end = at;
     while (end < moments.length && moments[end]?.time === time) end++;

@@ -10,9 +10,9 @@ export async function minimize<T>(
 ): Promise<readonly T[]> {
   let kept = items;
   if (kept.length > 0 && (await fails([]))) return [];
-  for (let size = Math.ceil(kept.length / 2); size >= 1 && kept.length > 1; ) {
+  for (let size = Math.ceil(kept.length / 2); size >= 1 && kept.length > 1;) {
     const before = kept.length;
-    for (let from = 0; from < kept.length; ) {
+    for (let from = 0; from < kept.length;) {
       const rest = kept.toSpliced(from, size);
       if (rest.length > 0 && (await fails(rest))) kept = rest;
       else from += size;

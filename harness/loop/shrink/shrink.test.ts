@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { FailurePattern, Flaw } from '#targets/catalogue/flaws';
 import { nemeses, notebook, patterns, scenario, workloads } from '#targets/catalogue/notebook.fixture';
@@ -106,16 +106,12 @@ describe('scriptOf', () => {
 describe('minimize', () => {
   it('finds exactly the items that are needed together', async () => {
     await fc.assert(
-      fc.asyncProperty(
-        fc.integer({ min: 0, max: 60 }),
-        fc.uniqueArray(fc.nat(59), { maxLength: 6 }),
-        async (n, wanted) => {
-          const items = Array.from({ length: n }, (_, index) => index);
-          const needed = wanted.filter((item) => item < n).sort((a, b) => a - b);
-          const fails = async (rest: readonly number[]) => needed.every((item) => rest.includes(item));
-          expect(await minimize(items, fails)).toEqual(needed);
-        },
-      ),
+      fc.property(fc.integer({ min: 0, max: 60 }), fc.uniqueArray(fc.nat(59), { maxLength: 6 }), async (n, wanted) => {
+        const items = Array.from({ length: n }, (_, index) => index);
+        const needed = wanted.filter((item) => item < n).sort((a, b) => a - b);
+        const fails = async (rest: readonly number[]) => needed.every((item) => rest.includes(item));
+        expect(await minimize(items, fails)).toEqual(needed);
+      }),
       { numRuns: 200 },
     );
   });

@@ -154,7 +154,7 @@ async function search(config: ShrinkConfig, checksBaseline: boolean): Promise<Sh
   /** Repeats the steps until none makes progress: first on one seed per candidate, then on several. */
   const descend = async (steps: readonly Reduction[]): Promise<void> => {
     for (extraSeeds of [0, secondPassSeeds]) {
-      for (let size = Number.POSITIVE_INFINITY; sizeOf(current()) < size && !isOutOfBudget(); ) {
+      for (let size = Number.POSITIVE_INFINITY; sizeOf(current()) < size && !isOutOfBudget();) {
         size = sizeOf(current());
         for (const step of steps) await step(state);
       }

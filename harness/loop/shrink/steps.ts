@@ -84,7 +84,7 @@ export const shortenLoad: Reduction = async ({ anomaly, current, currentRun, ext
   }
   // The run fails at its very end. Looking for an earlier failure pays off only in the second pass, when runs are short.
   if (end === duration() && extraSeeds() === 0) return;
-  for (let step = duration() / 2; step > Math.max(duration() / 16, minStep); ) {
+  for (let step = duration() / 2; step > Math.max(duration() / 16, minStep);) {
     const shorter = Math.round(duration() - step);
     if (shorter <= 0 || !(await fails(endedAt(current(), shorter), 0))) step /= 2;
   }

@@ -1,6 +1,6 @@
 /**
- * Starts a worker thread from one of our modules. Node 20 cannot load TypeScript, so when running from source the thread first
- * registers tsx.
+ * Starts a worker thread from one of our modules. When running from source the thread first registers tsx, because Node.js only
+ * strips types.
  */
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';

@@ -53,7 +53,7 @@ export async function setUp(
 /** @throws HarnessError if a login fails */
 export async function logInAll(connection: Connection, settings: Settings): Promise<void> {
   const options = { ...patient(settings), isRead: false };
-  for (let [index, attempt] = [0, 1]; index < (settings.users?.count ?? 1); ) {
+  for (let [index, attempt] = [0, 1]; index < (settings.users?.count ?? 1);) {
     try {
       await memberOf(connection, connection.node, options, index).credentials();
       index++;

@@ -49,7 +49,7 @@ export async function navigate<Result extends Reply>(first: Hop, navigation: Nav
     /^(authorization|cookie)$/.test(name),
   );
   let mayRenew = visitor?.state === 'logged-in' && !hasOwnCredentials;
-  for (let [hop, count] = [first, 0]; ; ) {
+  for (let [hop, count] = [first, 0]; ;) {
     const credentials = await visitor?.credentials();
     const nextOf = (response: Reply) => (count < maxRedirects ? nextHop(hop, response, navigation) : undefined);
     // The write is done even if the page after it does not exist, like Django's default page after a login.

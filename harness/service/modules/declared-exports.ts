@@ -24,7 +24,7 @@ function javaScriptOf(file: string): string {
   try {
     return library<typeof import('esbuild')>('esbuild').transformSync(readFileSync(file, 'utf8'), {
       loader: file.endsWith('x') ? 'tsx' : 'ts',
-      target: 'node20',
+      target: 'node26',
       tsconfigRaw: { compilerOptions: { experimentalDecorators: true } },
       logLevel: 'silent',
     }).code;

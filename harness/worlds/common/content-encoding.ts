@@ -1,13 +1,14 @@
 /** Decompresses the body of an HTTP message. */
 import zlib from 'node:zlib';
 
-const decoders = new Map<string, readonly (typeof zlib.unzipSync | undefined)[]>([
+type Decoder = (bytes: Buffer, options: { maxOutputLength: number }) => Buffer;
+
+const decoders = new Map<string, readonly Decoder[]>([
   ['gzip', [zlib.unzipSync]],
   ['x-gzip', [zlib.unzipSync]],
   ['deflate', [zlib.unzipSync, zlib.inflateRawSync]],
   ['br', [zlib.brotliDecompressSync]],
-  // From Node.js 22.15.
-  ['zstd', [Reflect.get(zlib, 'zstdDecompressSync')]],
+  ['zstd', [zlib.zstdDecompressSync]],
 ]);
 
 /**
@@ -25,7 +26,7 @@ export function decodedBody(bytes: Buffer, codings: string | undefined, maxBytes
 function decodedOnce(bytes: Buffer, coding: string, maxOutputLength: number): Buffer | undefined {
   for (const decode of decoders.get(coding) ?? []) {
     try {
-      return decode?.(bytes, { maxOutputLength });
+      return decode(bytes, { maxOutputLength });
     } catch {
       // The next decoder may fit.
     }

@@ -49,7 +49,7 @@ async function bundle(file: string): Promise<string> {
     bundle: true,
     write: false,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     format: 'esm',
     logLevel: 'silent',
     // CommonJS libraries need `require`. The banner declares no variable, because the bundle may use any name.

@@ -62,7 +62,7 @@ export function startProgram({ command, folder, environment, log, onLine }: Prog
       return false;
     }
   };
-  child.on('exit', () => {
+  child.nodeChildProcess.on('exit', () => {
     // Remaining children would keep its standard output open. The timer covers any that have left the group.
     signal('SIGKILL');
     setTimeout(() => stdout.destroy(), drainMs).unref();

@@ -33,7 +33,7 @@ export function startWatchdog(mark: string, folder: string): Watchdog {
     reject: false,
   });
   // The watchdog must not keep this process alive.
-  child.unref();
+  child.nodeChildProcess.unref();
   const send = (line: string): void => {
     child.stdin.write(`${line}\n`);
   };
@@ -41,7 +41,7 @@ export function startWatchdog(mark: string, folder: string): Watchdog {
     guard: (group) => send(`+ ${group}`),
     release: (group) => send(`- ${group}`),
     async finish() {
-      child.ref();
+      child.nodeChildProcess.ref();
       child.stdin.end();
       await child;
     },

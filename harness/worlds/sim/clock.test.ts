@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createRandom } from '../../core/util/random.ts';
 import { createClock } from './clock.ts';
 import { createScheduler } from './scheduler.ts';
 
-it('a timer is due at the exact nanosecond that its monotonic clock reaches the deadline', () => {
-  fc.assert(
+it('a timer is due at the exact nanosecond that its monotonic clock reaches the deadline', async () => {
+  await fc.assert(
     fc.property(
       fc.integer(),
       fc.integer({ min: 0, max: 2 ** 40 }),

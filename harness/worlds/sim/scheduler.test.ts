@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createAlarm, createScheduler } from './scheduler.ts';
 
 describe('the scheduler', () => {
-  it('runs entries in time order, and in insertion order at equal times', () => {
-    fc.assert(
+  it('runs entries in time order, and in insertion order at equal times', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 20 }), { maxLength: 700 }), (times) => {
         const scheduler = createScheduler();
         const ran: [number, number][] = [];
@@ -16,8 +16,8 @@ describe('the scheduler', () => {
     );
   });
 
-  it('keeps that order while entries schedule others', () => {
-    fc.assert(
+  it('keeps that order while entries schedule others', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: -3, max: 9 }), { minLength: 1, maxLength: 500 }), (gaps) => {
         const scheduler = createScheduler();
         const pending: { time: number; sequence: number }[] = [];
@@ -50,9 +50,9 @@ describe('the scheduler', () => {
 });
 
 describe('an alarm', () => {
-  it('fires exactly at its last deadline, however often it was moved or cancelled', () => {
+  it('fires exactly at its last deadline, however often it was moved or cancelled', async () => {
     const move = fc.record({ at: fc.integer({ min: 0, max: 50 }), to: fc.option(fc.integer({ min: 0, max: 60 })) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(move, { maxLength: 40 }), (moves) => {
         const scheduler = createScheduler();
         const fired: number[] = [];

@@ -19,7 +19,7 @@ const pathsAt = (run: number): number[] => (run % 10 === 0 ? [1, run + 2] : [1])
 /** Simulates a search in batches of `size` and returns its schedules. */
 function simulate(mutator: Mutator, runs: number, size: number): (string | undefined)[] {
   const schedules: (string | undefined)[] = [];
-  for (let first = 0; first < runs; ) {
+  for (let first = 0; first < runs;) {
     const end = Math.min(first + size, runs, mutator.endOf(first));
     const batch = Array.from({ length: end - first }, (_, index) => first + index);
     for (const run of batch) schedules.push(JSON.stringify(mutator.scheduleOf(run)));

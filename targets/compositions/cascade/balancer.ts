@@ -11,8 +11,7 @@ import { settingsOf as proxySettings } from '../../mechanisms/proxy/settings.ts'
 import type { Settings } from './settings.ts';
 
 export type Read =
-  | { readonly outcome: 'ok'; readonly value: Json }
-  | { readonly outcome: 'rejected' | 'circuit open' | 'no replica' };
+  { readonly outcome: 'ok'; readonly value: Json } | { readonly outcome: 'rejected' | 'circuit open' | 'no replica' };
 
 export interface Balancer {
   /** Requests the table from every replica, and calls `onTable` for each replica that returns one. */

@@ -7,16 +7,17 @@ import { pathToFileURL } from 'node:url';
 import type { Environment } from '#harness/core/model/node';
 import { loadLibrary } from '#harness/worlds/sim/library/library';
 
-/** A package and the major version that its adapter supports. Other versions are often present as transitive dependencies. */
+/** A package and the major versions that its adapter supports. Other versions are often present as transitive dependencies. */
 export interface Package {
   readonly name: string;
-  readonly major: number;
+  /** The newest comes first. */
+  readonly majors: readonly number[];
 }
 
 /** The URL of a module from which the package resolves, or undefined if it is not installed. */
-function resolveBase({ name, major }: Package): string | undefined {
+function resolveBase({ name, majors }: Package): string | undefined {
   const project = pathToFileURL(join(cwd(), 'node.js')).href;
-  return [project, import.meta.url].find((from) => majorOf(name, from) === major);
+  return [project, import.meta.url].find((from) => majors.some((major) => major === majorOf(name, from)));
 }
 
 function majorOf(name: string, from: string): number | undefined {
@@ -29,7 +30,7 @@ function majorOf(name: string, from: string): number | undefined {
 
 /** Implements `Target.install`: returns the install command if the package is missing. */
 export const installOf = (wanted: Package) => (): string | undefined =>
-  resolveBase(wanted) === undefined ? `npm install --save-dev ${wanted.name}@${wanted.major}` : undefined;
+  resolveBase(wanted) === undefined ? `npm install --save-dev ${wanted.name}@${wanted.majors[0]}` : undefined;
 
 /** @param file a module inside the package, if the main module needs APIs that the simulator lacks */
 export const load = <T>(wanted: Package, environment: Environment, file = ''): T =>

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { createRandom } from '#harness/core/util/random';
 import { type Admission, type BreakerState, createBreaker, type Outcome, type Refusal } from './breaker.ts';
@@ -228,13 +228,13 @@ function oracle(settings: Settings) {
   };
 }
 
-test('agrees with an oracle that remembers every call', () => {
+test('agrees with an oracle that remembers every call', async () => {
   const settings = settingsOf({ rampFrom: 1, minimumVolume: 4 });
   const step = fc.record({
     after: fc.oneof(fc.integer({ min: 0, max: 100 }), fc.integer({ min: 0, max: 1500 })),
     outcome: fc.constantFrom(good, good, bad, slow, { failed: true, slow: true }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
       const { breaker, call } = breakerWith(settings);
       const model = oracle(settings);

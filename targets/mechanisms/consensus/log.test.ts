@@ -1,13 +1,13 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createLog } from './log.ts';
 import type { Entry } from './messages.ts';
 
 const entry = (index: number, term: number): Entry => ({ index, term, command: null });
 
-test('the log behaves like a 1-based list with its prefix removed', () => {
+test('the log behaves like a 1-based list with its prefix removed', async () => {
   const step = fc.tuple(fc.constantFrom('push', 'cut', 'compact'), fc.nat(30), fc.nat(2));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const log = createLog();
       let terms: number[] = [];

@@ -62,7 +62,7 @@ function fuzz(seed: number, steps: number): { readonly lives: number; readonly t
   /** The states that recovery may return: the last durable one and all later ones, in write order. */
   let states: Recovered[] = [{ term: 0, vote: null, base: 0, baseTerm: 0, entries: [] }];
 
-  for (let left = steps; left > 0; ) {
+  for (let left = steps; left > 0;) {
     const { storage, recovered } = openStorage({
       disk: boot(),
       snapshotIndex: snapshot.index,

@@ -211,7 +211,7 @@ function isDeadlock(
   key: string,
 ): boolean {
   const seen = new Set<string>();
-  for (let wanted: string | undefined = key; wanted !== undefined && !seen.has(wanted); ) {
+  for (let wanted: string | undefined = key; wanted !== undefined && !seen.has(wanted);) {
     const holder = leases.get(wanted)?.owner;
     if (holder === owner) return wanted !== key;
     seen.add(wanted);

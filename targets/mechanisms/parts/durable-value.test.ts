@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createRandom } from '#harness/core/util/random';
 import { createDisk } from '#harness/worlds/sim/disk/disk';
@@ -16,8 +16,8 @@ const life = fc.record({
 /** Each value is this much longer than the last, so that a torn write can destroy both copies in a file. */
 const growth = 300;
 
-test('a value that was reported as durable survives any series of failed syncs and power failures', () => {
-  fc.assert(
+test('a value that was reported as durable survives any series of failed syncs and power failures', async () => {
+  await fc.assert(
     fc.property(fc.array(life, { maxLength: 8 }), fc.integer(), (lives, seed) => {
       const scheduler = createScheduler();
       const disk = createDisk(scheduler, createRandom(seed), diskDefaults);

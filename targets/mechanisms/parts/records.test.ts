@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type Body, crc32, encodeJson, frame, unframe } from './records.ts';
 
@@ -10,8 +10,8 @@ describe('records', () => {
     expect(crc32(new TextEncoder().encode('123456789'))).toBe(0xcbf43926);
   });
 
-  test('round-trips records that were framed in several batches', () => {
-    fc.assert(
+  test('round-trips records that were framed in several batches', async () => {
+    await fc.assert(
       fc.property(values, values, (first, second) => {
         const head = frame(bodies(first), 0);
         const tail = frame(bodies(second), head.chain);
@@ -24,8 +24,8 @@ describe('records', () => {
     );
   });
 
-  test('reads a prefix of the written records after any corruption or truncation', () => {
-    fc.assert(
+  test('reads a prefix of the written records after any corruption or truncation', async () => {
+    await fc.assert(
       fc.property(values, fc.nat(), fc.integer({ min: 1, max: 255 }), fc.nat(), (written, position, flip, cut) => {
         const { bytes } = frame(bodies(written), 0);
         const damaged = bytes.slice(0, bytes.length === 0 ? 0 : bytes.length - (cut % bytes.length));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { seal, unseal } from './sealed-records.ts';
 
@@ -8,8 +8,8 @@ const file = (values: readonly string[]): Uint8Array => {
   return new Uint8Array(records.flatMap((record) => [...record]));
 };
 
-test('a flipped bit loses only the record that contains it and alters no other', () => {
-  fc.assert(
+test('a flipped bit loses only the record that contains it and alters no other', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.string(), { minLength: 1, maxLength: 8 }), fc.nat(), (values, place) => {
       const bytes = file(values);
       const bit = place % (bytes.length * 8);

@@ -43,7 +43,7 @@ export function unseal(
 ): (readonly [number: number, value: Json])[] {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   const records: (readonly [number, Json])[] = [];
-  for (let at = 0; at + headerBytes <= bytes.length; ) {
+  for (let at = 0; at + headerBytes <= bytes.length;) {
     const end = at + headerBytes + view.getUint32(at + 8);
     const isIntact = end <= bytes.length && (!checksum || view.getUint32(at) === crc32(bytes.subarray(at + 4, end)));
     if (isIntact) records.push([view.getUint32(at + 4), decode(bytes.subarray(at + headerBytes, end))]);

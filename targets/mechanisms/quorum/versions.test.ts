@@ -1,5 +1,5 @@
 /** Compares version vectors with a naive model: sets of writes, each with the writes that it supersedes. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { changeOf, createTree, isLeaf, leafOf, root } from './merkle.ts';
 import { type Cell, emptyCell, latest, merge, replacing } from './versions.ts';
@@ -7,8 +7,8 @@ import { type Cell, emptyCell, latest, merge, replacing } from './versions.ts';
 /** Either `writer` reads at replica `from` and writes to `to`, or `from` replicates its cell to `to`. */
 const step = fc.record({ replicates: fc.boolean(), from: fc.nat(2), to: fc.nat(2), writer: fc.constantFrom('a', 'b') });
 
-test('a replica keeps exactly the writes that no other write it has received supersedes', () => {
-  fc.assert(
+test('a replica keeps exactly the writes that no other write it has received supersedes', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 25 }), (steps) => {
       const replicas: Cell[] = [emptyCell, emptyCell, emptyCell];
       const received = [new Set<number>(), new Set<number>(), new Set<number>()];
@@ -37,13 +37,13 @@ test('a replica keeps exactly the writes that no other write it has received sup
   );
 });
 
-test('the latest version does not depend on the merge order', () => {
+test('the latest version does not depend on the merge order', async () => {
   const cell = fc
     .record({ writer: fc.constantFrom('a', 'b', 'c'), count: fc.integer({ min: 1, max: 4 }), number: fc.nat(3) })
     .map(({ writer, count, number }) => replacing({}, { dot: [writer, count], number: number * 5 + count, value: 0 }));
   const dots = (cells: readonly Cell[]) =>
     cells.reduce((a, b) => latest(merge(a, b)), emptyCell).versions.map(({ number, dot }) => [number, ...dot]);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(cell, { selector: ({ versions }) => String(versions[0]?.dot) }), (cells) => {
       expect(dots([...cells].reverse())).toEqual(dots(cells));
     }),
@@ -51,9 +51,9 @@ test('the latest version does not depend on the merge order', () => {
   );
 });
 
-test('two trees differ only on the paths to the leaves of differing keys', () => {
+test('two trees differ only on the paths to the leaves of differing keys', async () => {
   const cell = replacing({}, { dot: ['a', 1], number: 0, value: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(fc.string(), { maxLength: 20 }), fc.uniqueArray(fc.string()), (common, others) => {
       const [tree1, tree2] = [createTree(), createTree()];
       const missing = others.filter((key) => !common.includes(key));

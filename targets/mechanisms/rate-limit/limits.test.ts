@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Algorithm, createLimit } from './limits.ts';
 
@@ -24,16 +24,16 @@ const gaps = fc.array(fc.oneof(fc.integer({ min: 0, max: 5 }), fc.integer({ min:
 
 test.each(['token-bucket', 'gcra', 'sliding-log', 'sliding-counter'] as const)(
   '%s never admits more than its limit',
-  (name) => {
-    fc.assert(
+  async (name) => {
+    await fc.assert(
       fc.property(gaps, (delays) => excess(admittedBy(name, delays)) <= 1e-6),
       { seed: 15, numRuns: 300 },
     );
   },
 );
 
-test.each(['token-bucket', 'gcra', 'sliding-log'] as const)('%s admits every request below the limit', (name) => {
-  fc.assert(
+test.each(['token-bucket', 'gcra', 'sliding-log'] as const)('%s admits every request below the limit', async (name) => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 110, max: 500 }), { maxLength: 60 }), (delays) => {
       expect(admittedBy(name, delays)).toHaveLength(delays.length);
     }),

@@ -23,7 +23,7 @@ const text = (lengthBytes: number, value: string): Buffer =>
 function cellsOf(body: Buffer): number[] {
   const cells: number[] = [];
   // Skip the result kind, the flags, the column count and the row count.
-  for (let at = 16; at < body.length; ) {
+  for (let at = 16; at < body.length;) {
     const length = Math.max(0, body.readInt32BE(at));
     if (length > 0) cells.push(Number(`0x${body.toString('hex', at + 4, at + 4 + length)}`));
     at += 4 + length;

@@ -294,8 +294,7 @@ const consistency = definePattern({
 export const kafka = defineTarget({
   name: 'kafka',
   kind: 'system',
-  // Later major versions require Node.js 22.
-  install: installOf(library, '1'),
+  install: installOf(library),
   worlds: ['docker'],
   roles: allOfRole('broker'),
   defaultNodes: 3,

@@ -93,16 +93,13 @@ export const controlBit = 0x20;
  * transaction ends at its producer's next control batch.
  */
 export function visibleIn(
-  {
-    records: batches = [],
-    abortedTransactions,
-  }: Pick<fetchV12.FetchResponsePartition, 'records' | 'abortedTransactions'>,
+  { records: batches, abortedTransactions }: Pick<fetchV12.FetchResponsePartition, 'records' | 'abortedTransactions'>,
   from: number,
 ): Fetched {
   const records: Stored[] = [];
-  let aborted = abortedTransactions;
+  let aborted = abortedTransactions ?? [];
   let next = from;
-  for (const batch of batches) {
+  for (const batch of batches ?? []) {
     const first = Number(batch.firstOffset);
     next = first + batch.lastOffsetDelta + 1;
     const within = aborted.find(
@@ -126,7 +123,7 @@ export async function readAll(leader: Broker, replica: Broker, options: FetchOpt
   const marker = randomUUID();
   await produce(leader, options.partition, { key: undefined, value: marker }, { acks: -1 });
   let all: readonly Stored[] = [];
-  for (let from = 0; ; ) {
+  for (let from = 0; ;) {
     const { records, next } = await fetchFrom(replica, options, from, replicatedWithinMs);
     if (next === from)
       throw new Error(`the replica returned no records from offset ${from}, before the end of the log`);

@@ -1,6 +1,6 @@
 /**
- * The two requests of a transaction, in version 3: later versions of AddPartitionsToTxn are for brokers only. The library
- * has these only since it needs Node.js 22.
+ * The two requests of a transaction, in version 3: later versions of AddPartitionsToTxn are for brokers only. Version 1 of
+ * the library lacks them.
  */
 import type { Reader, Writer } from '@platformatic/kafka';
 import { type Broker, BrokerError, protocol } from './connection.ts';

@@ -69,7 +69,7 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
       shows: /Stale read.*The nodes at that time.*shrunk {2}to/s,
     },
     { command: 'npm ci && npx pitchpole run', in: '../pitchpole', shows: /\d+ PASS\b.* runs/ },
-    { command: 'npm cit', exempt: 'test/package/node-24.release.test.ts runs it.' },
+    { command: 'npm cit', exempt: 'test/package/readme-commands.release.test.ts runs it.' },
     {
       command: 'cp ../pitchpole/pitchpole-*.tgz . && npm install --save-dev ./pitchpole-*.tgz',
       before: 'cd ../pitchpole && npm pack --ignore-scripts',
@@ -187,7 +187,7 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
 
   'mutants.md': [
     {
-      command: 'npm install --save-dev @stryker-mutator/instrumenter@9',
+      command: 'npm install --save-dev @stryker-mutator/instrumenter@10',
       after: 'test -d node_modules/@stryker-mutator/instrumenter',
     },
     { command: 'npx pitchpole mutate store', shows: /^store: 90%/m },
@@ -285,7 +285,7 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
   ],
 
   'test-a-library.md': [
-    { command: 'npm install opossum@9 vitest@4' },
+    { command: 'npm install opossum@10 vitest@5' },
     { command: 'npx pitchpole run', exit: 1, shows: /Stuck closed: a call reached pay\.example/ },
     { command: 'npx vitest run', exit: 1, shows: /Stuck closed.*report .*replay +npx pitchpole replay/s },
     { command: 'npx pitchpole run', shows: /^2 PASS/m },

@@ -5,8 +5,8 @@ import { useMachine } from './machine.ts';
 
 const { doctor, shell, socket } = useMachine();
 
-test('the user is not root, and has Node.js 24', async () => {
-  expect((await shell('id -un; node --version')).stdout).toMatch(/^nobody\nv24\./);
+test('the user is not root, and has Node.js 26', async () => {
+  expect((await shell('id -un; node --version')).stdout).toMatch(/^nobody\nv26\./);
 });
 
 test('doctor builds the base image from the registry, and passes', async () => {

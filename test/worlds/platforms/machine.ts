@@ -1,4 +1,4 @@
-/** A user's machine: Node.js 24, the packed package installed in a project, an account that is not root, and an engine. */
+/** A user's machine: Node.js 26, the packed package installed in a project, an account that is not root, and an engine. */
 import { chmodSync, chownSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import Docker from 'dockerode';
@@ -33,7 +33,7 @@ export interface ShellOptions {
 
 /** The user and group ID of `nobody`. */
 export const userId = 65_534;
-const nodeVersion = 24;
+const nodeVersion = 26;
 const setUpLimitMs = 1_200_000;
 
 /**

@@ -28,8 +28,7 @@ export type WithOptionalClient<Options extends { readonly client: object }> = Om
 
 /** The options of a contract, whose `client` may also be a program. */
 export type WithProgram<Options extends { readonly client?: object }> =
-  | Options
-  | (Omit<Options, 'client'> & { readonly client: Pick<ContainedProgram, 'definition'> });
+  Options | (Omit<Options, 'client'> & { readonly client: Pick<ContainedProgram, 'definition'> });
 
 type Functions = { readonly client?: object } & WithHooks<object>;
 

@@ -77,7 +77,7 @@ export function* drawRounds(abilities: Abilities, random: Random, burstMs: numbe
 /** The rounds of short trials, one after another on one cluster. */
 export function* drawTrialsInARow(abilities: Abilities, random: Random, burstMs: number): IterableIterator<Round> {
   yield* drawWanted(abilities, random, wantedInTrial(abilities, random));
-  for (let { tried } = abilities; ; ) {
+  for (let { tried } = abilities; ;) {
     const rounds = drawFreeTrial({ ...abilities, tried }, random, burstMs);
     yield* rounds;
     tried = withRounds(tried, rounds);

@@ -48,7 +48,7 @@ async function play({ round, search, tell }: MoveContext, { count }: Move): Prom
     now() - succeededAt > times.withoutSuccess * reactsWithin;
 
   const keepWriting = async (writer: number): Promise<void> => {
-    for (let node = serving, failures = 0; !isOver(); ) {
+    for (let node = serving, failures = 0; !isOver();) {
       const write = await floodAt(node, writer);
       if (write === undefined) return;
       if (isOk(write)) {

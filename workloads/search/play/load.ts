@@ -61,7 +61,7 @@ export function startLoad(
     freeClients.add(client);
   }
   async function sendAtRate(): Promise<void> {
-    for (let due = now(); isRunning; ) {
+    for (let due = now(); isRunning;) {
       const size = groupSizes === undefined ? 1 : random.pick(groupSizes);
       due += random.exponential(seconds(size) / rate);
       if (due > now()) await sleep(due - now());

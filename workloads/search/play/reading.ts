@@ -55,7 +55,7 @@ async function awaitStragglers(search: PlayState, replicas: Replicas, nodes: rea
   if (limit === 0 || !(allServeReads || allAnswerReads)) return [];
   const start = now();
   const audited: NodeId[] = [];
-  for (let waiting = nodesThatMustServe(search, nodes); waiting.length > 0; ) {
+  for (let waiting = nodesThatMustServe(search, nodes); waiting.length > 0;) {
     const reads = await Promise.all(waiting.map((node) => replicas.readNewest(node)));
     const answering = waiting.filter((_, position) => !isUnanswered(reads[position] as Operation));
     const serving = waiting.filter((_, position) => isOk(reads[position] as Operation));

@@ -6,7 +6,7 @@ const hit = async (user) => Number((await store.incr(user, { interval: 1000 }, 1
 const stuck = await Promise.all(
   Array.from({ length: 10 }, async () => {
     const user = crypto.randomUUID();
-    for (const end = Date.now() + 1500; Date.now() < end; ) await hit(user);
+    for (const end = Date.now() + 1500; Date.now() < end;) await hit(user);
     await sleep(1500);
     return (await hit(user)) > 1;
   }),

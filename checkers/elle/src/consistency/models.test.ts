@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { weakerModels } from './lattice.ts';
 import {
@@ -153,8 +153,8 @@ describe('for any set of anomalies', () => {
     return new Set([...not, ...alsoNot]);
   };
 
-  it('more anomalies rule out more models', () => {
-    fc.assert(
+  it('more anomalies rule out more models', async () => {
+    await fc.assert(
       fc.property(anomalies, anomalies, (subset, others) => {
         const more = broken([...subset, ...others]);
         for (const model of broken(subset)) expect(more).toContain(model);
@@ -162,8 +162,8 @@ describe('for any set of anomalies', () => {
     );
   });
 
-  it('a model is ruled out exactly if one of the anomalies is forbidden by it', () => {
-    fc.assert(
+  it('a model is ruled out exactly if one of the anomalies is forbidden by it', async () => {
+    await fc.assert(
       fc.property(anomalies, (found) => {
         const out = broken(found);
         for (const model of modelNames) {
@@ -174,16 +174,16 @@ describe('for any set of anomalies', () => {
     );
   });
 
-  it('implied anomalies rule out nothing more', () => {
-    fc.assert(
+  it('implied anomalies rule out nothing more', async () => {
+    await fc.assert(
       fc.property(anomalies, (found) => {
         expect(ruledOut(expand(found))).toEqual(ruledOut(found));
       }),
     );
   });
 
-  it('no two models at one boundary are comparable, and each list is a boundary', () => {
-    fc.assert(
+  it('no two models at one boundary are comparable, and each list is a boundary', async () => {
+    await fc.assert(
       fc.property(anomalies, (found) => {
         const { not, alsoNot, strongest } = ruledOut(found);
         for (const model of strongest) expect(not.concat(alsoNot)).not.toContain(model);
@@ -196,8 +196,8 @@ describe('for any set of anomalies', () => {
     );
   });
 
-  it('a stronger model forbids at least as much', () => {
-    fc.assert(
+  it('a stronger model forbids at least as much', async () => {
+    await fc.assert(
       fc.property(models, models, (subset, others) => {
         const both = forbidden([...subset, ...others]);
         for (const anomaly of forbidden(subset)) expect(both).toContain(anomaly);

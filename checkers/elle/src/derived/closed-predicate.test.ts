@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sampled } from '../../../../test/testing/sample.ts';
 import type { Key, Transaction, Value } from '../types.ts';
@@ -278,10 +278,10 @@ describe('against brute force', () => {
     torn: fc.array(fc.nat(1), { minLength: 4, maxLength: 4 }),
   });
 
-  it('never rejects a serializable history, and rejects many others', () => {
+  it('never rejects a serializable history, and rejects many others', async () => {
     const seen = { explained: 0, rejected: 0 };
     const numRuns = Number(process.env.PORCUPINE_RUNS ?? sampled(800)) / 4;
-    fc.assert(
+    await fc.assert(
       fc.property(drawn, ({ transactions, runs, torn }) => {
         const history = play(transactions, runs, torn);
         const orders = permutations(history.slice(1));

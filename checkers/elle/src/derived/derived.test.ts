@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { AppendOp, Key, RegisterOp, Transaction } from '../types.ts';
 import { type BankOp, checkBank } from './bank.ts';
@@ -61,9 +61,9 @@ describe('bank', () => {
     });
   });
 
-  it('accepts any serial transfers, and detects a single lost unit', () => {
+  it('accepts any serial transfers, and detects a single lost unit', async () => {
     const moves = fc.array(fc.record({ from: fc.nat(2), to: fc.nat(2), amount: fc.integer({ min: 1, max: 9 }) }));
-    fc.assert(
+    await fc.assert(
       fc.property(moves, fc.nat(), (transfers, place) => {
         const now = [10, 10, 10];
         const history = [balances(...now)];
@@ -136,10 +136,10 @@ describe('long fork', () => {
     expect(checkLongFork([write('x'), twice]).reason).toBe('T1 read two values of x');
   });
 
-  it('is found exactly if no order of the writes explains the reads', () => {
+  it('is found exactly if no order of the writes explains the reads', async () => {
     const keys = ['a', 'b', 'c', 'd'];
     const subsets = fc.array(fc.subarray(keys), { minLength: 1, maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(subsets, (sets) => {
         const reads = sets.map((set) =>
           read(Object.fromEntries(keys.map((key) => [key, set.includes(key) ? 1 : null]))),
@@ -177,9 +177,9 @@ describe('causal reverse', () => {
     expect(checkCausalReverse([add(1, 0, 1), add(1, 2, 3)]).reason).toBe('1 was added to k more than once');
   });
 
-  it('is found exactly if an observed write began after an unobserved one completed', () => {
+  it('is found exactly if an observed write began after an unobserved one completed', async () => {
     const span = fc.tuple(fc.nat(9), fc.nat(3), fc.boolean());
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(span, { minLength: 1, maxLength: 6 }), fc.array(fc.nat(5)), (spans, picks) => {
         const seen = [...new Set(picks.filter((pick) => pick < spans.length))];
         const writes = spans.map(([call, length, ok], value) => add(value, call, call + length, ok ? 'ok' : 'info'));
@@ -217,8 +217,8 @@ describe('insert pairs', () => {
     expect(checkInsertPairs([insert(1, 10, 'info')]).verdict).toBe('unknown');
   });
 
-  it('is found exactly if a key has two inserts', () => {
-    fc.assert(
+  it('is found exactly if a key has two inserts', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(5), fc.boolean()), { minLength: 1 }), (inserts) => {
         const good = inserts.filter(([, ok]) => ok).map(([key]) => key);
         const expected = good.length === 0 ? 'unknown' : new Set(good).size < good.length ? 'invalid' : 'valid';

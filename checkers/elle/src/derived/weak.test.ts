@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sampled } from '../../../../test/testing/sample.ts';
 import { ruledOut } from '../consistency/models.ts';
@@ -178,9 +178,9 @@ function materialize(
 
 describe('against every order of the committed transactions', () => {
   const numRuns = Number(process.env.PORCUPINE_RUNS ?? sampled(800)) / 4;
-  it.each(levels)('%s agrees with its definition', (level) => {
+  it.each(levels)('%s agrees with its definition', async (level) => {
     const seen = { valid: 0, invalid: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(transaction, { minLength: 2, maxLength: 5 }), (drawn) => {
         const transactions = materialize(drawn);
         if (transactions.every(({ type }) => type !== 'ok')) return;
@@ -197,9 +197,9 @@ describe('against every order of the committed transactions', () => {
     ['monotonic-atomic-view', 'read-committed'],
     ['read-atomic', 'read-atomic'],
     ['causal-cerone', 'causal'],
-  ] as const)('%s, which ignores sessions, is ruled out exactly if no order exists', (model, level) => {
+  ] as const)('%s, which ignores sessions, is ruled out exactly if no order exists', async (model, level) => {
     const seen = { valid: 0, invalid: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(transaction, { minLength: 2, maxLength: 5 }), (drawn) => {
         const transactions = materialize(drawn);
         const { anomalyTypes } = checkWeak(transactions, 'causal');
@@ -217,9 +217,9 @@ describe('against every order of the committed transactions', () => {
 
   it.each(['snapshot-isolation', 'strong-session-snapshot-isolation'] as const)(
     'never rules out %s for a history that satisfies it',
-    (level) => {
+    async (level) => {
       let admitted = 0;
-      fc.assert(
+      await fc.assert(
         fc.property(fc.array(transaction, { minLength: 2, maxLength: 5 }), (drawn) => {
           const transactions = materialize(drawn);
           if (!admits(level, transactions)) return;
@@ -233,8 +233,8 @@ describe('against every order of the committed transactions', () => {
     },
   );
 
-  it('violating a weaker level violates the stronger ones, and every cycle is closed', () => {
-    fc.assert(
+  it('violating a weaker level violates the stronger ones, and every cycle is closed', async () => {
+    await fc.assert(
       fc.property(fc.array(transaction, { minLength: 3, maxLength: 9 }), (drawn) => {
         const results = levels.map((level) => checkWeak(materialize(drawn), level));
         const broken = results.map(({ verdict }) => verdict === 'invalid');

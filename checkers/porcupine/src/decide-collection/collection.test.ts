@@ -1,7 +1,7 @@
 // Compares the fast paths of the queue, the stack and the priority queue with brute force, or with the search on long
 // histories. Linearizations are replayed, and cores are checked by brute force.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sampled } from '../../../../test/testing/sample.ts';
 import { checkOperations, type Operation, verifyLinearization } from '../index.ts';
@@ -18,7 +18,7 @@ describe.each(Object.entries(collections))('%s', (_, collection) => {
   const { model } = collection;
   const decide = (history: History) => model.decide?.(history);
 
-  it('agrees with brute force on small histories of unique values', () => {
+  it('agrees with brute force on small histories of unique values', async () => {
     const verdicts = { valid: 0, invalid: 0 };
     const property = fc.property(scattered(collection, true), (history) => {
       const decision = decide(history) as Decision;
@@ -26,11 +26,11 @@ describe.each(Object.entries(collections))('%s', (_, collection) => {
       expectEvidence(collection, history, decision);
       verdicts[decision.verdict]++;
     });
-    fc.assert(property, { numRuns: numRuns(300) });
+    await fc.assert(property, { numRuns: numRuns(300) });
     expect(Math.min(verdicts.valid, verdicts.invalid)).toBeGreaterThan(0.2 * numRuns(300));
   });
 
-  it('decides most histories with lost or unobserved removals, and agrees with brute force', () => {
+  it('decides most histories with lost or unobserved removals, and agrees with brute force', async () => {
     const verdicts = { valid: 0, invalid: 0, undecided: 0 };
     const property = fc.property(scattered(collection, false), (history) => {
       const decision = decide(history);
@@ -39,7 +39,7 @@ describe.each(Object.entries(collections))('%s', (_, collection) => {
       expect(decision.verdict).toBe(isLinearizable(model, history) ? 'valid' : 'invalid');
       expectEvidence(collection, history, decision);
     });
-    fc.assert(property, { numRuns: numRuns(300) });
+    await fc.assert(property, { numRuns: numRuns(300) });
     expect(Math.min(verdicts.valid, verdicts.invalid)).toBeGreaterThan(0.1 * numRuns(300));
     expect(verdicts.undecided).toBeLessThan(0.1 * numRuns(300));
   });
@@ -50,16 +50,16 @@ describe.each(Object.entries(collections))('%s', (_, collection) => {
     expect(decide([{ ...operation, input: collection.insert(Number.NaN) }])).toBeUndefined();
   });
 
-  it('linearizes the histories of a correct object', () => {
+  it('linearizes the histories of a correct object', async () => {
     const property = fc.property(linearizableHistories(collection, 10, 200), (history) => {
       const decision = decide(history) as Decision;
       expect(decision.verdict).toBe('valid');
       expectEvidence(collection, history, decision);
     });
-    fc.assert(property, { numRuns: numRuns(25) });
+    await fc.assert(property, { numRuns: numRuns(25) });
   });
 
-  it('nearly always finds a linearization if every tenth operation is lost', () => {
+  it('nearly always finds a linearization if every tenth operation is lost', async () => {
     let undecided = 0;
     const property = fc.property(linearizableHistories(collection, 10, 200), fc.nat(9), (history, first) => {
       const lossy = history.map((operation, op) =>
@@ -70,11 +70,11 @@ describe.each(Object.entries(collections))('%s', (_, collection) => {
       else expect(decision.verdict).toBe('valid');
       if (decision?.verdict === 'valid') expectEvidence(collection, lossy, decision);
     });
-    fc.assert(property, { numRuns: numRuns(25) });
+    await fc.assert(property, { numRuns: numRuns(25) });
     expect(undecided).toBeLessThan(0.2 * numRuns(25));
   });
 
-  it('agrees with the search on mutated histories', () => {
+  it('agrees with the search on mutated histories', async () => {
     const { decide: _, ...searched } = model;
     const verdicts = { valid: 0, invalid: 0, unknown: 0 };
     const property = fc.property(mutated(linearizableHistories(collection, 10, 60)), (history) => {
@@ -85,7 +85,7 @@ describe.each(Object.entries(collections))('%s', (_, collection) => {
       if (decision.verdict === 'valid') expectEvidence(collection, history, decision);
       else expect(decide(decision.core.map((op) => history[op] as History[number]))?.verdict).toBe('invalid');
     });
-    fc.assert(property, { numRuns: numRuns(40) });
+    await fc.assert(property, { numRuns: numRuns(40) });
     expect(Math.min(verdicts.valid, verdicts.invalid)).toBeGreaterThan(0.05 * numRuns(40));
     expect(verdicts.unknown).toBeLessThan(0.2 * numRuns(40));
   });

@@ -53,7 +53,7 @@ export function makeOverlaps(size: number) {
     /** The first position at which an interval ends and no other is open. */
     firstEnd(): number {
       let node = 1;
-      for (let open = 0; node < half; ) {
+      for (let open = 0; node < half;) {
         node *= 2;
         if (open + (minPrefix[node] as number) > 0) open += sum[node++] as number;
       }

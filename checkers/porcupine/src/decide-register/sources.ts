@@ -48,7 +48,7 @@ export function findSources(cells: Cells): Sources | Refutation | undefined {
     const needed = witness[value] as number;
     if (needed < 0) continue;
     // If a lost compare-and-set produced a needed value, the value that it expected is needed too.
-    for (let at = value; ; ) {
+    for (let at = value; ;) {
       const source = maker[at] as number;
       if (source === SEVERAL) return undefined;
       if (source === NONE) return refute([needed], path(cells, maker, finds[needed] as number));

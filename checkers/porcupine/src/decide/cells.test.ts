@@ -1,7 +1,7 @@
 // Compares the decisions for registers, counters, logs and sets with brute force and with the search, including their
 // linearizations and cores. If values repeat, a decision may be `undefined`.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sampled } from '../../../../test/testing/sample.ts';
 import { checkOperations } from '../check.ts';
@@ -20,9 +20,9 @@ type AnyKind = Kind<unknown, { readonly action: string }, unknown>;
 describe.each(Object.entries(decidableKinds(40)))('%s', (_, kind) => {
   const { model } = kind as AnyKind;
 
-  it('agrees with brute force, with a valid linearization or core', () => {
+  it('agrees with brute force, with a valid linearization or core', async () => {
     const verdicts = { valid: 0, invalid: 0, open: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(mutated(histories(kind as AnyKind, 7)), (operations) => {
         const decision = model.decide?.(operations);
         verdicts[decision?.verdict ?? 'open']++;
@@ -39,11 +39,11 @@ describe.each(Object.entries(decidableKinds(1_000_000)))('long: %s', (_, kind) =
   const { model } = kind as AnyKind;
   const { decide: _decide, ...searched } = model;
 
-  it('agrees with the search', () => {
+  it('agrees with the search', async () => {
     let decided = 0;
     const numRuns = Math.ceil(runs / 25);
     const linearizableHistories = { ...(kind as AnyKind), wrongOutput: fc.constant(undefined) };
-    fc.assert(
+    await fc.assert(
       fc.property(
         mutated(histories(linearizableHistories, length, length >> 2)).map(withoutUnseenSwaps),
         (operations) => {

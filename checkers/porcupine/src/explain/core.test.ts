@@ -1,7 +1,7 @@
 // Checks that cores are non-linearizable and minimal, using two oracles. The first is plain brute force, which treats a
 // forgotten operation as a lost one called before all others. The second is `verifyCore`, which this also tests.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sampled } from '../../../../test/testing/sample.ts';
 import { checkOperations } from '../check.ts';
@@ -21,8 +21,8 @@ describe.each(Object.entries(kinds))('%s', (_, kind) => {
 
 function cores<S, I, O>(kind: Kind<S, I, O>): void {
   const { model } = kind;
-  it('every invalid history has a minimal core', () => {
-    fc.assert(
+  it('every invalid history has a minimal core', async () => {
+    await fc.assert(
       fc.property(histories(kind, 9), (operations) => {
         const result = checkOperations(model, operations);
         if (result.verdict !== 'invalid') return;
@@ -52,8 +52,8 @@ function cores<S, I, O>(kind: Kind<S, I, O>): void {
     );
   });
 
-  it('accepts any hint, even a wrong one', () => {
-    fc.assert(
+  it('accepts any hint, even a wrong one', async () => {
+    await fc.assert(
       fc.property(histories(kind, 9), fc.array(fc.nat(8)), (all, subset) => {
         const partition = model.partition?.(all[0]?.input as I);
         const operations = all.filter(({ input }) => model.partition?.(input) === partition);

@@ -87,7 +87,7 @@ function shrink(start: readonly number[], forgetting: Forgetting): Core {
   let minimal = true;
   let size = Math.max(1, core.length >> 1);
   for (;;) {
-    for (let from = 0; from < core.length; ) {
+    for (let from = 0; from < core.length;) {
       if (forgetting.used() > BUDGET) return { operations: core, minimal: false };
       const rest = [...core.slice(0, from), ...core.slice(from + size)];
       const outcome = forgetting.hasOrder(rest);

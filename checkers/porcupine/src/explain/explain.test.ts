@@ -1,7 +1,7 @@
 // Counterexamples for verdicts from `Model.decide`. Short histories call it directly, because `checkOperations` may use
 // the search first. Long histories check that the explanation is as fast as the decision.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sampled } from '../../../../test/testing/sample.ts';
 import { checkOperations } from '../check.ts';
@@ -23,8 +23,8 @@ describe.each(deciding)('%s', (_, kind) => {
 });
 
 function explained<S, I, O>({ model, ...kind }: Kind<S, I, O>): void {
-  it('gives an accurate counterexample with a minimal core', () => {
-    fc.assert(
+  it('gives an accurate counterexample with a minimal core', async () => {
+    await fc.assert(
       fc.property(histories({ model, ...kind }, 8), (all) => {
         const partition = model.partition?.(all[0]?.input as I);
         const operations = all.filter(({ input }) => model.partition?.(input) === partition);

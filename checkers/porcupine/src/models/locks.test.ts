@@ -1,6 +1,6 @@
 // Tests the lock models themselves on small histories. `check.test.ts` compares the checker with brute force on these
 // models.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkOperations } from '../check.ts';
 import { nondeterministic } from '../model.ts';
@@ -115,23 +115,26 @@ describe('fenced lock', () => {
   });
 
   // A real lock has a token for each acquisition, observed or not. The model tracks only its lowest possible value.
-  it.each([false, true, 2])('agrees with a lock that chooses unobserved tokens freely, reentrant: %s', (reentrant) => {
-    const limit = reentrant === true ? Number.POSITIVE_INFINITY : reentrant === false ? 1 : reentrant;
-    const kind =
-      lockKinds[
-        reentrant === true ? 'fenced-lock, reentrant' : reentrant ? 'fenced-lock, at most twice' : 'fenced-lock'
-      ];
-    const verdicts = { valid: 0, invalid: 0 };
-    fc.assert(
-      fc.property(histories(kind, 7), (operations) => {
-        const expected = isLinearizable(choosingLock(limit), operations) ? 'valid' : 'invalid';
-        verdicts[expected]++;
-        expect(checkOperations(kind.model, operations).verdict).toBe(expected);
-      }),
-      { numRuns: 300 },
-    );
-    expect(Math.min(verdicts.valid, verdicts.invalid)).toBeGreaterThan(20);
-  });
+  it.each([false, true, 2])(
+    'agrees with a lock that chooses unobserved tokens freely, reentrant: %s',
+    async (reentrant) => {
+      const limit = reentrant === true ? Number.POSITIVE_INFINITY : reentrant === false ? 1 : reentrant;
+      const kind =
+        lockKinds[
+          reentrant === true ? 'fenced-lock, reentrant' : reentrant ? 'fenced-lock, at most twice' : 'fenced-lock'
+        ];
+      const verdicts = { valid: 0, invalid: 0 };
+      await fc.assert(
+        fc.property(histories(kind, 7), (operations) => {
+          const expected = isLinearizable(choosingLock(limit), operations) ? 'valid' : 'invalid';
+          verdicts[expected]++;
+          expect(checkOperations(kind.model, operations).verdict).toBe(expected);
+        }),
+        { numRuns: 300 },
+      );
+      expect(Math.min(verdicts.valid, verdicts.invalid)).toBeGreaterThan(20);
+    },
+  );
 });
 
 interface Choosing {

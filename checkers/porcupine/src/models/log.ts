@@ -4,8 +4,7 @@ import { canonicalKey, sameJson } from '../util/key.ts';
 
 /** An operation of `log`. */
 export type LogInput<V> =
-  | { readonly action: 'append'; readonly value: V }
-  | { readonly action: 'read'; readonly at: number };
+  { readonly action: 'append'; readonly value: V } | { readonly action: 'read'; readonly at: number };
 
 /**
  * An ordered log, like a Kafka partition. Offsets start at 0 and have no gaps. `initial` lists the first entries

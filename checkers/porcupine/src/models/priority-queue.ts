@@ -5,8 +5,7 @@ import { defineModel } from '../model.ts';
 
 /** An operation of `priorityQueue`. */
 export type PriorityQueueInput<V extends number | string> =
-  | { readonly action: 'insert'; readonly value: V }
-  | { readonly action: 'extract' };
+  { readonly action: 'insert'; readonly value: V } | { readonly action: 'extract' };
 
 /**
  * A min-priority queue. An `extract` returns the smallest value, or null if the queue is empty. Numbers are ordered by

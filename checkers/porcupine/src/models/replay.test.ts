@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Model } from '../types.ts';
 import { appendList } from './append-list.ts';
@@ -8,9 +8,9 @@ import { queue } from './queue.ts';
 import { stack } from './stack.ts';
 
 function testReplay<S, I, O>(model: Model<S, I, O>, put: (value: number) => NoInfer<I>, other: NoInfer<I>): void {
-  test(`replaying a ${model.name} gives the same state as its steps`, () => {
+  test(`replaying a ${model.name} gives the same state as its steps`, async () => {
     const anyInputs = fc.array(fc.oneof(fc.nat(9).map(put), fc.constant(other)), { size: 'medium' });
-    fc.assert(
+    await fc.assert(
       fc.property(anyInputs, (inputs) => {
         const stepped = inputs.reduce((state, input) => model.step(state, input, undefined) as S, model.init);
         expect(model.replay?.(inputs)).toEqual(stepped);

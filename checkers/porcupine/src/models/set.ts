@@ -6,8 +6,7 @@ import { countWhile } from '../util/lists.ts';
 
 /** An operation of `set`. */
 export type SetInput<V> =
-  | { readonly action: 'add' | 'remove' | 'contains'; readonly value: V }
-  | { readonly action: 'read' };
+  { readonly action: 'add' | 'remove' | 'contains'; readonly value: V } | { readonly action: 'read' };
 
 /**
  * A set. A `read` returns all elements in any order, and `contains` returns a boolean. `add` and `remove` may return

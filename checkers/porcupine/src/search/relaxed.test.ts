@@ -1,7 +1,7 @@
 // The relaxed search and the saturation scan must never report a false violation. They are most at risk on histories
 // with many lost operations and unobserved outputs.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sampled } from '../../../../test/testing/sample.ts';
 import { type CasRegisterInput, casRegister } from '../models/cas-register.ts';
@@ -48,9 +48,9 @@ describe.each([
 ] as const)('%s', (_, failedCas) => {
   const model = casRegister<Cell>({ initial: null, failedCas });
 
-  it('refutes only non-linearizable histories', () => {
+  it('refutes only non-linearizable histories', async () => {
     const violation = { relaxed: 0, free: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(operation, { minLength: 3, maxLength: 10, size: 'max' }), (operations) => {
         const problem = buildProblem(model, operations, { pruned: true });
         const saturation = findSaturation(problem);

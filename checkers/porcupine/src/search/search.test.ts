@@ -1,7 +1,7 @@
 // Tests each strategy separately, because in `checkOperations` the first to finish masks the others. On histories too
 // long for brute force, the strategies must agree with each other.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sampled } from '../../../../test/testing/sample.ts';
 import { checkOperations } from '../check.ts';
@@ -28,8 +28,8 @@ describe.each(Object.entries(kinds))('%s', (_, kind) => {
 });
 
 function agree<S, I, O>(kind: Kind<S, I, O>): void {
-  it('gets the same verdict from every strategy, with and without lookahead', () => {
-    fc.assert(
+  it('gets the same verdict from every strategy, with and without lookahead', async () => {
+    await fc.assert(
       fc.property(histories(kind, 16), (all) => {
         const partition = kind.model.partition?.(all[0]?.input as I);
         const operations = all.filter(({ input }) => kind.model.partition?.(input) === partition);
@@ -179,9 +179,9 @@ describe('transformations that preserve the verdict', () => {
       same,
     ));
 
-  it('renaming values', () => {
+  it('renaming values', async () => {
     const rename = (value: unknown): unknown => (typeof value === 'number' ? { n: [value] } : value);
-    property(
+    await property(
       (operations) =>
         operations.map(({ input, output, ...rest }) => {
           const entries = Object.entries(input as object).map(([name, entry]) => [name, rename(entry)]);
@@ -238,9 +238,9 @@ describe('long histories', () => {
     expect(checkOperations(model, operations, { budget: { configurations: 3000 } }).verdict).toBe('valid');
   });
 
-  it.each([1, 2, 3])('300 operations with crashes, seed %i', (seed) => {
+  it.each([1, 2, 3])('300 operations with crashes, seed %i', async (seed) => {
     const linearizableHistories = { ...kinds['cas-register, failure observed'], wrongOutput: fc.constant(undefined) };
-    const [operations] = fc.sample(histories(linearizableHistories, 300, 300), { seed, numRuns: 1 });
+    const [operations] = await fc.sample(histories(linearizableHistories, 300, 300), { seed, numRuns: 1 });
     const given = operations as Operation<Parameters<typeof model.step>[1], number | boolean | null>[];
     const result = checkOperations(model, given);
     expect(result.verdict).toBe('valid');

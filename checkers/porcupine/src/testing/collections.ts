@@ -1,7 +1,7 @@
 // Random histories with unique values, for the fast paths of the queue, the stack and the priority queue. The small
 // ones use random intervals instead of a simulated object, so that most violations are about order rather than invented
 // values.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type Model,
   type Operation,

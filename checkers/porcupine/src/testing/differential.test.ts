@@ -1,12 +1,15 @@
 // A sample of the million histories that `npm run bench -- differential` checks.
 import { describe, expect, it } from 'vitest';
 import { compareLarge, compareSmall, largeSubjects, smallSubjects } from './differential.ts';
+
+const [small, large] = await Promise.all([smallSubjects(), largeSubjects()]);
+
 import { compareShortcuts, lostHeavy } from './lost-heavy.ts';
 
 const runs = Number(process.env.PORCUPINE_RUNS ?? 50);
 
 describe('small histories, against brute force', () => {
-  it.each(smallSubjects().map((subject) => [subject.name, subject] as const))('%s', (_, subject) => {
+  it.each(small.map((subject) => [subject.name, subject] as const))('%s', (_, subject) => {
     const seen = { valid: 0, invalid: 0 };
     for (let seed = 0; seed < runs; seed++) {
       const operations = subject.source.small(seed);
@@ -19,7 +22,7 @@ describe('small histories, against brute force', () => {
 });
 
 describe('larger histories, the fast path against the search', () => {
-  it.each(largeSubjects().map((subject) => [subject.name, subject] as const))('%s', (_, subject) => {
+  it.each(large.map((subject) => [subject.name, subject] as const))('%s', (_, subject) => {
     let compared = 0;
     for (let seed = 0; seed < Math.ceil(runs / 5); seed++) {
       const operations = subject.source.large(seed);

@@ -1,7 +1,7 @@
 // Differential testing: checks one random history with every independent method. Any disagreement is a bug. The tests
 // run a sample, and `bench/differential.ts` runs a million.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { checkOperations } from '../check.ts';
 import type { Operation } from '../types.ts';
 import { verifyLinearization } from '../verify.ts';
@@ -31,25 +31,24 @@ export interface Outcome {
   readonly fault: string | undefined;
 }
 
-const subject = ([name, kind]: [string, unknown]): Subject => ({
+const subject = async ([name, kind]: [string, unknown]): Promise<Subject> => ({
   name,
   kind: kind as AnyKind,
-  source: makeSource(kind as AnyKind),
+  source: await makeSource(kind as AnyKind),
 });
 
 /** Every model, with both repeated and mostly unique values. */
-export function smallSubjects(): readonly Subject[] {
+export function smallSubjects(): Promise<Subject[]> {
   const few = [...Object.entries(decidableKinds(8)), ...Object.entries(collectionKinds(8))];
-  return [
-    ...Object.entries(kinds),
-    ...few.map(([name, kind]) => [`${name}, decidable`, kind] as [string, unknown]),
-  ].map(subject);
+  const decidable = few.map(([name, kind]): [string, unknown] => [`${name}, decidable`, kind]);
+  return Promise.all([...Object.entries(kinds), ...decidable].map(subject));
 }
 
 /** The models that have a `decide`, with almost always unique values. */
-export function largeSubjects(): readonly Subject[] {
+export function largeSubjects(): Promise<Subject[]> {
   const limit = 10_000_000;
-  return [...Object.entries(decidableKinds(limit)), ...Object.entries(collectionKinds(limit))].map(subject);
+  const named = [...Object.entries(decidableKinds(limit)), ...Object.entries(collectionKinds(limit))];
+  return Promise.all(named.map(subject));
 }
 
 /** Compares the search and `model.decide` with brute force, and verifies their evidence. */

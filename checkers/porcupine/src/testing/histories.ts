@@ -1,6 +1,6 @@
 // Random histories for any model. Simulated clients run against one correct object, and then some outputs are replaced,
 // so that both verdicts are common. Times are small integers, so ties are common too.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Model, Operation } from '../types.ts';
 
 export interface Kind<S, I, O> {

@@ -1,5 +1,5 @@
 // Generators with mostly unique values, which exercise `Model.decide`, and the generators for the log.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decideAppendList } from '../decide-log/log.ts';
 import {
   type AppendListInput,

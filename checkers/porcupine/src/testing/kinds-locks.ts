@@ -1,5 +1,5 @@
 // Generators for locks and semaphores. Two owners and small numbers make contention and repeated tokens common.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type FencedLockInput, type FencedLockState, fencedLock } from '../models/fenced-lock.ts';
 import { type MutexInput, mutex } from '../models/mutex.ts';
 import { type ReentrantLockInput, type ReentrantLockState, reentrantLock } from '../models/reentrant-lock.ts';

@@ -1,6 +1,6 @@
 // Generators for the queue, the stack and the priority queue: with few values to exercise the search, and with more to
 // exercise the fast path.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type PriorityQueueInput, priorityQueue, type QueueInput, queue, type StackInput, stack } from '../index.ts';
 import type { Kind } from './histories.ts';
 

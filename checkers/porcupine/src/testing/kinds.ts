@@ -1,5 +1,5 @@
 // Generators of inputs, correct outputs and wrong outputs for every model. Few distinct values make duplicates common.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   appendList,
   type CasRegisterInput,

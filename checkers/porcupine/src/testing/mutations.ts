@@ -1,6 +1,6 @@
 // Realistic mutations of histories: swapped outputs, and shifted or shortened operations. Most of them change times,
 // because a value that was never written is too easy to detect.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Operation } from '../types.ts';
 
 /** Applies up to three mutations to each history. Many results remain linearizable. */

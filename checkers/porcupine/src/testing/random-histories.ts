@@ -1,7 +1,7 @@
 // Generates histories like `histories`, but a hundred times faster: inputs and wrong outputs are sampled once, and a
 // seed identifies each history. Long histories sample without replacement, because repeated values would bypass the
 // fast paths that they are meant to test.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Operation } from '../types.ts';
 import { build, type Kind, type Plan } from './histories.ts';
 
@@ -16,9 +16,9 @@ export type Random = (below: number) => number;
 
 const DRAWN = 2048;
 
-export function makeSource<S, I, O>(kind: Kind<S, I, O>): Source<I, O> {
-  const inputs = fc.sample(kind.input, { numRuns: DRAWN, seed: 1 });
-  const wrongOutputs = fc.sample(kind.wrongOutput, { numRuns: DRAWN, seed: 2 });
+export async function makeSource<S, I, O>(kind: Kind<S, I, O>): Promise<Source<I, O>> {
+  const inputs = await fc.sample(kind.input, { numRuns: DRAWN, seed: 1 });
+  const wrongOutputs = await fc.sample(kind.wrongOutput, { numRuns: DRAWN, seed: 2 });
 
   return {
     small(seed) {

@@ -1,7 +1,7 @@
 // Compares the watcher with `checkOperations` after every event. It must report a violation exactly at the first
 // non-linearizable prefix, and use bounded memory.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sampled } from '../../../../test/testing/sample.ts';
 import { checkOperations } from '../check.ts';
@@ -23,10 +23,10 @@ describe.each(Object.entries(kinds))('%s', (_, kind) => {
 
 function agrees<S, I, O>(kind: Kind<S, I, O>): void {
   const { model } = kind;
-  it('reports a violation exactly at the first non-linearizable prefix', () => {
+  it('reports a violation exactly at the first non-linearizable prefix', async () => {
     const verdicts = { valid: 0, invalid: 0, unknown: 0 };
-    fc.assert(
-      fc.property(histories(kind, 11), fc.infiniteStream(fc.nat(9)), (operations, dice) => {
+    await fc.assert(
+      fc.property(histories(kind, 11), fc.iterator(fc.nat(9), { minLength: Infinity }), (operations, dice) => {
         const events = eventsOf(operations, () => dice.next().value as number);
         const watcher = watch(model, limits);
         let reportedAt: number | undefined;
@@ -62,8 +62,8 @@ function agrees<S, I, O>(kind: Kind<S, I, O>): void {
     if (runs >= 200) expect(Math.min(verdicts.valid, verdicts.invalid)).toBeGreaterThan(0);
   });
 
-  it('agrees with checkOperations when times are equal', () => {
-    fc.assert(
+  it('agrees with checkOperations when times are equal', async () => {
+    await fc.assert(
       fc.property(histories(kind, 11), fc.boolean(), (operations, isReturnFirst) => {
         const order = isReturnFirst ? -1 : 1;
         const events = operations.flatMap(({ call, return: returned }, operation) => [

@@ -1,6 +1,6 @@
 // Regular, safe, k-atomic and delta-atomic registers. Each is compared with its definition by brute force and tested on
 // an invalid history and a valid variant. Their relative strength is tested too.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { RegisterInput } from '../models/register.ts';
 import { register } from '../models/register.ts';
@@ -126,9 +126,9 @@ describe.each(['register', 'register, mostly unique'] as const)('%s', (name) => 
   const linearizable = register<number | null>({ initial });
   const isAtomic = (operations: readonly Cell[]) => isLinearizable(linearizable, operations);
 
-  it('matches the definitions and their relative strength', () => {
+  it('matches the definitions and their relative strength', async () => {
     const seen = { atomic: 0, regular: 0, safe: 0, none: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(histories(kind, 8), (operations) => {
         const atomic = isAtomic(operations);
         const regular = checkRegular(operations, { initial }).verdict === 'valid';
@@ -145,8 +145,8 @@ describe.each(['register', 'register, mostly unique'] as const)('%s', (name) => 
     expect(Math.min(seen.atomic, seen.safe, seen.none)).toBeGreaterThan(0);
   });
 
-  it('matches the definition for each k, and finds the smallest', () => {
-    fc.assert(
+  it('matches the definition for each k, and finds the smallest', async () => {
+    await fc.assert(
       fc.property(histories(kind, 7), (operations) => {
         const right = [1, 2, 3, 4, 5, 6, 7, 8].map((k) => isKAtomic(operations, k));
         expect(right[0]).toBe(isAtomic(operations));
@@ -164,9 +164,9 @@ describe.each(['register', 'register, mostly unique'] as const)('%s', (name) => 
     );
   });
 
-  it('matches the definition for each delta, and finds the smallest', () => {
+  it('matches the definition for each delta, and finds the smallest', async () => {
     const limit = 40; // the longest history of this generator is shorter
-    fc.assert(
+    await fc.assert(
       fc.property(histories(kind, 6), (operations) => {
         const right = Array.from({ length: limit + 1 }, (_, delta) =>
           isAtomic(

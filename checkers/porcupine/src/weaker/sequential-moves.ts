@@ -66,7 +66,7 @@ export function take(problem: Problem, current: Int32Array, move: number): void 
 /** Takes every legal read-only operation, which never rules out an order. */
 export function absorb(problem: Problem, current: Int32Array, onTake?: (op: number) => void): void {
   const { program, steps } = problem;
-  for (let isMoving = true; isMoving; ) {
+  for (let isMoving = true; isMoving;) {
     isMoving = false;
     for (let process = 0; process < program.due.length; process++) {
       for (const op of openOf(problem, current, process)) {

@@ -1,6 +1,6 @@
 // Compares sequential consistency with its definition by brute force, and with linearizability, which is stronger.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sampled } from '../../../../test/testing/sample.ts';
 import { checkOperations } from '../check.ts';
@@ -142,9 +142,9 @@ describe.each(Object.entries(all))('%s', (_, kind) => {
 });
 
 function agree<S, I, O>(kind: Kind<S, I, O>): void {
-  it('agrees with the definition, and follows from linearizability', () => {
+  it('agrees with the definition, and follows from linearizability', async () => {
     const seen = { valid: 0, invalid: 0, unknown: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(histories(kind, 7), (operations) => {
         const result = checkSequential(kind.model, operations);
         seen[result.verdict]++;

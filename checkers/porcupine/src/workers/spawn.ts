@@ -49,9 +49,7 @@ export function spawnWorker(): WorkerHandle {
   if (typeof Worker !== 'undefined') {
     return webHandle(new Worker(new URL('./worker.js', (import.meta as { url: string }).url), { type: 'module' }));
   }
-  throw new Error(
-    'neither Web Workers nor worker threads (Node 20.16 or later) are available: pass the `spawn` option',
-  );
+  throw new Error('neither Web Workers nor worker threads are available: pass the `spawn` option');
 }
 
 /** The default number of workers. */

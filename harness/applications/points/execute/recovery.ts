@@ -56,7 +56,7 @@ async function untilHit(
   competitor?: Competitor,
 ): Promise<TrialResult> {
   const { action, sample, isRare } = point;
-  for (let [misses, rejections, repeats] = [0, 0, 0]; ; ) {
+  for (let [misses, rejections, repeats] = [0, 0, 0]; ;) {
     // The recorded input is the likeliest to cause the call, but it may be used up, so it alternates with new ones.
     const isRecorded =
       (misses + rejections + repeats) % 2 === (isRare ? 0 : 1) && (isRare || rejections + repeats === 0);

@@ -96,7 +96,7 @@ export async function recordAccepted(
 ): Promise<readonly Recording[] | string | undefined> {
   const accepted: Recording[] = [];
   await executor.untilQuiet(executor.now(), executor.prefixOf(action), sampleQuiet);
-  for (let rejections = 0; accepted.length < count; ) {
+  for (let rejections = 0; accepted.length < count;) {
     const recording = await record(executor, executor.fresh(action));
     if (recording === undefined) return undefined;
     if (recording.operation.completion.type === 'ok') accepted.push(recording);

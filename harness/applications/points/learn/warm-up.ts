@@ -34,7 +34,7 @@ export async function warmUpFlows(executor: Executor, firstSteps: readonly strin
   const since = executor.now();
   for (const first of firstSteps) {
     let request = executor.fresh(first);
-    for (let step = executor.application.actions.get(first)?.step; step !== undefined; ) {
+    for (let step = executor.application.actions.get(first)?.step; step !== undefined;) {
       const { completion } = await executor.ended(executor.send(request));
       const next = nextStep(executor.application.actions, request, completion.type === 'ok' ? completion.output : null);
       if (next === undefined || (completion.type !== 'ok' && !step.isRead)) break;

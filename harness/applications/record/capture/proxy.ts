@@ -141,7 +141,7 @@ export async function openProxy(
   }
 
   async function settled(): Promise<void> {
-    for (const end = performance.now() + settleMs; inFlight.size > 0 && performance.now() < end; ) await sleep(10);
+    for (const end = performance.now() + settleMs; inFlight.size > 0 && performance.now() < end;) await sleep(10);
   }
 
   return {

@@ -32,14 +32,7 @@ export class Entries {
 
 export type Part = string | Code;
 export type Value =
-  | null
-  | boolean
-  | number
-  | Part
-  | Call
-  | Entries
-  | readonly Value[]
-  | { readonly [key: string]: Value };
+  null | boolean | number | Part | Call | Entries | readonly Value[] | { readonly [key: string]: Value };
 
 export const identifier = (name: string): Code => new Code(name, [name]);
 

@@ -21,7 +21,7 @@ export interface StubRequest<Body = JsonObject> {
   readonly headers: Readonly<Record<string, string>>;
   /** Parsed from JSON or a URL-encoded form, in which a repeated field is a list. Empty for any other body. */
   readonly body: Body;
-  /** The body. It is decompressed if it was sent as `gzip`, `deflate`, `br` or, from Node.js 22.15, `zstd`. */
+  /** The body. It is decompressed if it was sent as `gzip`, `deflate`, `br` or `zstd`. */
   readonly text: string;
 }
 

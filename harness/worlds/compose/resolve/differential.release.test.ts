@@ -1,6 +1,6 @@
 /** Compares the built-in reader with Docker Compose. */
 import { delimiter, dirname } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { HarnessError } from '#harness/core/util/errors';
 import { type ResolveOptions, resolveProject } from './index.ts';
@@ -91,15 +91,16 @@ describe.skipIf(!hasCompose('the comparison of the built-in reader with Docker C
     expect(() => resolveProject(files, { ...options, resolver: 'built-in' })).toThrow(HarnessError);
   });
 
-  test.each(Object.entries(GENERATORS))('agrees with Compose on generated %s', (_, generator) => {
+  test.each(Object.entries(GENERATORS))('agrees with Compose on generated %s', async (_, generator) => {
     // One invalid case would fail the whole project, so Compose gets those that the built-in reader accepts.
-    const cases = fc.sample(generator, { seed: 1, numRuns: 300 }).filter((generated) => accepts('built-in', generated));
+    const drawn = await fc.sample(generator, { seed: 1, numRuns: 300 });
+    const cases = drawn.filter((generated) => accepts('built-in', generated));
     expect(cases.length).toBeGreaterThan(75);
     expectAgreement([projectOf(cases)]);
   });
 
-  test('refuses only templates that Compose rejects', () => {
-    const cases = fc.sample(GENERATORS.templates as fc.Arbitrary<Case>, { seed: 2, numRuns: 30 });
+  test('refuses only templates that Compose rejects', async () => {
+    const cases = await fc.sample(GENERATORS.templates as fc.Arbitrary<Case>, { seed: 2, numRuns: 30 });
     const refused = cases.filter((generated) => !accepts('built-in', generated));
     expect(refused.length).toBeGreaterThan(5);
     expect(refused.filter((generated) => accepts('compose', generated))).toEqual([]);

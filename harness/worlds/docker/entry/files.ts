@@ -33,7 +33,7 @@ export function createFiles(folder: string, runHandler: (handler: () => void) =>
     }
   };
   const writeAll = (handle: number, offset: number | null, bytes: Uint8Array): void => {
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       done += writeSync(handle, bytes, done, bytes.length - done, offset === null ? null : offset + done);
     }
   };

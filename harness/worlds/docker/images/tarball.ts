@@ -4,6 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import tarFs, { type Headers } from 'tar-fs';
 import tarStream from 'tar-stream';
+import { defined } from '#harness/core/util/defined';
 
 export interface PackedFile {
   /** Path inside the archive. */
@@ -18,7 +19,7 @@ export interface PackedFile {
 export function tarball(files: readonly PackedFile[]): Promise<Buffer> {
   const pack = tarStream.pack();
   for (const { name, bytes, mode, uid, gid } of files)
-    pack.entry({ name, mode, uid, gid, mtime: new Date(0) }, Buffer.from(bytes));
+    pack.entry({ name, ...defined({ mode, uid, gid }), mtime: new Date(0) }, Buffer.from(bytes));
   pack.finalize();
   return buffer(pack);
 }

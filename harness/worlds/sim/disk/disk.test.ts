@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { sectorSize } from '#harness/core/faults/tear';
 import { createRandom } from '#harness/core/util/random';
@@ -41,8 +41,8 @@ describe('the page cache', () => {
     fc.record({ kind: fc.constant('pass' as const) }),
   );
 
-  it('behaves like a plain byte array, regardless of syncs', () => {
-    fc.assert(
+  it('behaves like a plain byte array, regardless of syncs', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), fc.integer(), (steps, seed) => {
         const { disk, scheduler } = create(seed);
         disk.append('f', bytes(1, 9));
@@ -92,11 +92,11 @@ describe('the page cache', () => {
 });
 
 describe('a power cut', () => {
-  it('never loses synced bytes, even with unsynced appends after them', () => {
+  it('never loses synced bytes, even with unsynced appends after them', async () => {
     const appends = fc.array(fc.record({ length: fc.integer({ min: 1, max: 1300 }), sync: fc.boolean() }), {
       maxLength: 30,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(appends, fc.integer(), (steps, seed) => {
         const { disk, scheduler } = create(seed);
         disk.append('log', bytes(1, 1));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import { createRandom } from '#harness/core/util/random';
 import { createFileContent } from './file-content.ts';
@@ -11,7 +11,7 @@ const step = fc.oneof(
   fc.record({ sync: fc.tuple(offset, offset) }),
 );
 
-test('the sync of a range makes exactly that range durable, with the earlier truncations', () => {
+test('the sync of a range makes exactly that range durable, with the earlier truncations', async () => {
   const property = fc.property(fc.array(step), fc.boolean(), (steps, syncsAll) => {
     const content = createFileContent();
     let durable = Buffer.alloc(0);
@@ -46,5 +46,5 @@ test('the sync of a range makes exactly that range durable, with the earlier tru
     content.powerCut(createRandom(1), { survive: 0, tear: 0 });
     return durable.equals(content.read());
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SparseBytes } from './sparse-bytes.ts';
 
@@ -6,7 +6,7 @@ const nearChunkEdge = fc
   .tuple(fc.nat(2), fc.integer({ min: -3, max: 3 }))
   .map(([chunk, by]) => Math.max(0, chunk * 2 ** 18 + by));
 
-test('behaves like a plain array across the edges of its chunks', () => {
+test('behaves like a plain array across the edges of its chunks', async () => {
   const change = fc.tuple(nearChunkEdge, fc.option(fc.uint8Array({ minLength: 1, maxLength: 8 }), { freq: 3 }));
   const property = fc.property(fc.array(change), nearChunkEdge, (changes, start) => {
     let sparse = new SparseBytes();
@@ -21,7 +21,7 @@ test('behaves like a plain array across the edges of its chunks', () => {
     for (const [offset, bytes] of sparse.extents()) fromExtents.set(bytes, offset);
     return plain.equals(fromExtents) && plain.subarray(start).equals(sparse.read(start, Number.POSITIVE_INFINITY));
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test('a copy and its original do not see the changes of each other', () => {

@@ -19,7 +19,7 @@ export class SparseBytes {
   read(start: number, wantedEnd: number): Uint8Array {
     const end = Math.min(wantedEnd, this.length);
     const result = new Uint8Array(Math.max(0, end - start));
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       const within = at % chunkSize;
       const chunk = this.chunks[(at - within) / chunkSize];
       if (chunk !== undefined) result.set(chunk.subarray(within, within + end - at), at - start);
@@ -40,7 +40,7 @@ export class SparseBytes {
   }
 
   write(offset: number, bytes: Uint8Array): void {
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       const within = (offset + done) % chunkSize;
       const size = Math.min(bytes.length - done, chunkSize - within);
       const chunk = this.reserve((offset + done - within) / chunkSize, within + size);

@@ -58,7 +58,7 @@ function bundleSource(name: string, from: string): string {
       },
       bundle: true,
       platform: 'node',
-      target: 'node20',
+      target: 'node26',
       format: 'cjs',
       write: false,
       logLevel: 'silent',

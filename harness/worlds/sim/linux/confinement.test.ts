@@ -14,6 +14,7 @@ import {
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { pack } from 'tar-stream';
 import { beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { openHost } from './host.ts';
@@ -83,7 +84,7 @@ describe.skipIf(lacksLinux('the confinement of Linux programs'))('a Linux progra
     archive.entry({ name: 'hard', type: 'link', linkname: outside });
     archive.entry({ name: `${'../'.repeat(20)}${outside}` }, 'from the image');
     archive.finalize();
-    const layer = await imageLayer(randomUUID(), (read) => read(archive));
+    const layer = await imageLayer(randomUUID(), (read) => read(Readable.from(archive)));
     const bed = await runCase(['read_files', '/folder/outside', '/hard'], {
       mounts: [{ at: '/', layer, isReadOnly: false }],
     });

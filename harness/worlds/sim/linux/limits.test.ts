@@ -12,7 +12,7 @@ const limits: LimitSizes = { containerMemory: 24 * mebibyte, memory: 64 * mebiby
 async function afterTaking(words: string): Promise<Bed> {
   const bed = await startCase(['take', ...words.split(' ')], { limits });
   await bed.runUntil(() => bed.lines.filter(({ text }) => text === 'running').length > 1);
-  for (const end = performance.now() + 70; performance.now() < end; ) await bed.run(1);
+  for (const end = performance.now() + 70; performance.now() < end;) await bed.run(1);
   await bed.run(2);
   return bed;
 }

@@ -60,7 +60,7 @@ const eventHeaderSize = 16;
 export function readReport(buffer: Buffer): Report {
   const events: ServerEvent[] = [];
   const end = reportHeaderSize + buffer.readInt32LE(20);
-  for (let at = reportHeaderSize; at < end; ) {
+  for (let at = reportHeaderSize; at < end;) {
     const start = at + eventHeaderSize;
     const size = buffer.readInt32LE(at + 12);
     events.push({

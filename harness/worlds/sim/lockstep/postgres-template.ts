@@ -170,9 +170,11 @@ function startTool(
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     output = (output + text).slice(-10_000);
   });
+  const { nodeChildProcess } = child;
   return {
     child,
-    isRunning: () => child.pid !== undefined && child.exitCode === null && child.signalCode === null,
+    isRunning: () =>
+      child.pid !== undefined && nodeChildProcess.exitCode === null && nodeChildProcess.signalCode === null,
     async finished(what) {
       const { exitCode, signal, cause } = await child;
       if (child.pid === undefined) throw cannotExecute(path, cause as Error);

@@ -26,8 +26,11 @@ interface Product {
 
 const headers = fileURLToPath(new URL('./include', import.meta.url));
 
-/** With `_FORTIFY_SOURCE`, which Ubuntu turns on, the headers would define some of the functions that we replace. */
-const commonFlags = ['-std=gnu11', '-O2', '-fvisibility=hidden', '-D_GNU_SOURCE', '-U_FORTIFY_SOURCE'];
+/**
+ * `gnu2x` is C23, by the name that GCC 12 in the image of `--in-container` also knows. With `_FORTIFY_SOURCE`, which Ubuntu turns on,
+ * the headers would define some of the functions that we replace.
+ */
+const commonFlags = ['-std=gnu2x', '-O2', '-fvisibility=hidden', '-D_GNU_SOURCE', '-U_FORTIFY_SOURCE'];
 
 /**
  * Returns the folder with the products.

@@ -31,7 +31,7 @@ export function removeAtEnd(path: string): void {
       detached: true,
       reject: false,
     });
-    child.unref();
+    child.nodeChildProcess.unref();
     janitor = (child.stdin as Socket).unref();
   }
   janitor.write(`${path}\n`);

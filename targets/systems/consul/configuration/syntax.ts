@@ -65,7 +65,7 @@ function parse(text: string): Parsed | undefined {
 }
 
 function endOfList(tokens: Iterator<Token, undefined>): number | undefined {
-  for (let depth = 1; ; ) {
+  for (let depth = 1; ;) {
     const { value } = tokens.next();
     depth += Number(value?.text === '[') - Number(value?.text === ']');
     if (value === undefined || depth === 0) return value?.end;

@@ -18,12 +18,9 @@ export function explain(log: readonly string[], settings: readonly ConfigSetting
 /** Of several settings for the same period, Kafka uses the one with the smallest unit. */
 const finerUnits: Readonly<Record<string, readonly string[]>> = { hours: ['ms', 'minutes'], minutes: ['ms'] };
 
-/** The resource type of a broker in DescribeConfigs. */
-const brokerResource = 4;
-
 export async function effectsOf({ cluster, node, settings }: EffectsQuestion) {
-  const { describeConfigsV4, ConfigTypes } = protocol();
-  const broker = { resourceType: brokerResource, resourceName: String(idOf(node)) };
+  const { describeConfigsV4, ConfigTypes, ConfigResourceTypes } = protocol();
+  const broker = { resourceType: ConfigResourceTypes.BROKER, resourceName: String(idOf(node)) };
   const { results } = await withSession(connect)(cluster.address(node), ({ request }) =>
     request(describeConfigsV4, [{ ...broker, configurationKeys: settings.map(({ name }) => name) }], false, false),
   );

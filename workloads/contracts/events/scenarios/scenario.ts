@@ -125,7 +125,7 @@ function busOf(controls: StepControls, given: Given<Promises>) {
   /** Waits until no event is owed, for as long as the backlog shrinks. It publishes nothing. */
   async function catchUp(): Promise<void> {
     const startedAt = now();
-    for (let backlog = Number.POSITIVE_INFINITY; backlog > 0; ) {
+    for (let backlog = Number.POSITIVE_INFINITY; backlog > 0;) {
       const before = backlog;
       const isDone = await within(recoveryTime(service) + 4 * patience, async () => {
         const { missing, phantoms, hasSettled } = await look();

@@ -97,7 +97,7 @@ const takeovers = scenario({
   leases: 2,
   async steps({ take, ask, newKey, visit, sleep, now, random, promises, giveUp }) {
     const keys = [(await take()).key, (await take()).key];
-    for (const end = now() + takeover.within / 4; keys.length < takeover.locks && now() < end; ) {
+    for (const end = now() + takeover.within / 4; keys.length < takeover.locks && now() < end;) {
       const key = newKey();
       const answer = await ask(key);
       if (!isGrant(answer)) break;

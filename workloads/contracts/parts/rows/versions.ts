@@ -17,10 +17,7 @@ import { endOf, isOk, successesOf } from '../history.ts';
 
 /** The number under a key, or null if there is none. It may come with its version, such as a revision, on which replicas must agree. */
 export type VersionedValue =
-  | number
-  | { readonly value: number | null; readonly version: number | string }
-  | null
-  | undefined;
+  number | { readonly value: number | null; readonly version: number | string } | null | undefined;
 
 const withVersion = z.object({ value: z.number().nullable(), version: z.union([z.number(), z.string()]) });
 

@@ -78,7 +78,7 @@ async function mirrorOf(controls: StepControls, promises: Promises): Promise<Mir
     const since = now();
     const copies = (): number => copiesSince(since);
     await flood(wanted);
-    for (let seen = 0; seen < Math.min(wanted, copies()); ) {
+    for (let seen = 0; seen < Math.min(wanted, copies());) {
       seen = copies();
       await within(seconds(1), () => copies() > seen || seen >= wanted);
     }

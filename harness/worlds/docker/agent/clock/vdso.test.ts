@@ -118,7 +118,7 @@ function decode(code: Buffer): { starts: number[]; jumps: number[]; loads: numbe
   const starts: number[] = [];
   const jumps: number[] = [];
   const loads: number[] = [];
-  for (let at = 0; at < code.length; ) {
+  for (let at = 0; at < code.length;) {
     starts.push(at);
     const [first = 0, second = 0, third = 0] = code.subarray(at);
     const is = (...bytes: number[]): boolean => bytes.every((byte, index) => code[at + index] === byte);

@@ -190,7 +190,7 @@ function threadsInside(pid: number, low: number, high: number): boolean {
 
 function read(memory: number, address: number, length: number): Buffer {
   const buffer = Buffer.alloc(length);
-  for (let done = 0; done < length; ) {
+  for (let done = 0; done < length;) {
     const count = readSync(memory, buffer, done, length - done, address + done);
     if (count === 0) throw new Error(`nothing to read at 0x${(address + done).toString(16)}`);
     done += count;

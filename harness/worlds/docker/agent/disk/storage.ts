@@ -204,7 +204,7 @@ export function filesIn(dataPath: string): { file: string; size: number }[] {
 export async function fill(dataPath: string): Promise<Evidence> {
   const file = join(dataPath, ballast);
   const { bfree, bsize } = statfsSync(dataPath);
-  for (let chunk = 2 ** Math.ceil(Math.log2(Math.max(bsize, bfree * bsize))); chunk >= 1024; ) {
+  for (let chunk = 2 ** Math.ceil(Math.log2(Math.max(bsize, bfree * bsize))); chunk >= 1024;) {
     const size = existsSync(file) ? statSync(file).size : 0;
     const { failed } = await execa('fallocate', ['-o', String(size), '-l', String(chunk), file], { reject: false });
     if (failed) chunk /= 2;

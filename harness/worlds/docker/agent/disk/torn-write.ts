@@ -24,7 +24,7 @@ const maxSnapshotBytes = 32 * 2 ** 20;
 export async function waitForWrite(folder: string, limitMs = 2000): Promise<boolean> {
   const newest = (): number => filesIn(folder).reduce((latest, { file }) => Math.max(latest, changedAt(file)), 0);
   const before = newest();
-  for (const deadline = performance.now() + limitMs; performance.now() < deadline; ) {
+  for (const deadline = performance.now() + limitMs; performance.now() < deadline;) {
     if (newest() > before) return true;
     await sleep(10);
   }

@@ -21,10 +21,7 @@ export interface Caller {
  * calls again soon.
  */
 export type Reply =
-  | number
-  | 'wait'
-  | 'retry'
-  | { readonly result: number; readonly address: number; readonly bytes: Uint8Array };
+  number | 'wait' | 'retry' | { readonly result: number; readonly address: number; readonly bytes: Uint8Array };
 
 /** System calls by name. A handler throws an `Errno` to fail. */
 export type Handlers = Readonly<Record<string, (call: Call) => Reply>>;

@@ -6,7 +6,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { extract, type Headers } from 'tar-stream';
+import { extract, type Header } from 'tar-stream';
 import { cachedFolder } from '../../native/cache.ts';
 import { FileType, permissionBits, roundUp } from '../abi.ts';
 import { pageSize } from '../x86-64.ts';
@@ -36,11 +36,11 @@ async function unpack(archive: NodeJS.ReadableStream, folder: string): Promise<v
   const index: Index = {};
   const contents = await open(join(folder, 'contents'), 'wx');
   let end = 0;
-  const store = async (header: Headers, body: AsyncIterable<Buffer>): Promise<void> => {
+  const store = async (header: Header, body: AsyncIterable<unknown>): Promise<void> => {
     const offset = roundUp(end, pageSize);
     await contents.appendFile(Buffer.alloc(offset - end));
     end = offset;
-    for await (const chunk of body) {
+    for await (const chunk of body as AsyncIterable<Buffer>) {
       await contents.appendFile(chunk);
       end += chunk.length;
     }
@@ -49,13 +49,18 @@ async function unpack(archive: NodeJS.ReadableStream, folder: string): Promise<v
     if (entry !== undefined && path !== '/') index[path] = entry;
   };
   const members = extract();
-  members.on('entry', (header, body, next) => store(header, body).then(next, (error: Error) => members.destroy(error)));
+  members.on('entry', (header, body, next) =>
+    store(header, body).then(
+      () => next(),
+      (error: Error) => members.destroy(error),
+    ),
+  );
   await pipeline(archive, members).finally(() => contents.close());
   writeFileSync(join(folder, 'index.json'), JSON.stringify(index));
 }
 
 /** Returns undefined for a device or a named pipe. */
-function entryOf(header: Headers, range: Omit<HostRange, 'file'>, earlier: Index): Index[string] | undefined {
+function entryOf(header: Header, range: Omit<HostRange, 'file'>, earlier: Index): Index[string] | undefined {
   const { type, linkname, mode = 0, uid = 0, gid = 0, mtime } = header;
   const ofType = (fileType: number): Index[string] => ({ mode: fileType | (mode & permissionBits), uid, gid });
   switch (type) {

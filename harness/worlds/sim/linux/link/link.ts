@@ -66,7 +66,7 @@ export class Link {
     this.size = 0;
     for (; end === tick; end = this.addon.exchange(this.kernel, this.commands, 0, notices)) this.onTick();
     if (end < 0) throw new Halt('killed');
-    for (let offset = 0; ; ) {
+    for (let offset = 0; ;) {
       const notice = noticeAt(offset);
       const { type, values, bytes } = notice;
       if (type === 'halt') throw new Halt(haltReasons[values[0]] ?? 'fault', values[1], values[2], `${bytes}`);

@@ -26,7 +26,7 @@ export const attribute = (type: number, value: Uint8Array): Buffer =>
   Buffer.concat([encodeAttribute({ size: 4 + value.length, type }), value], 4 + roundUp(value.length, 4));
 
 export function findAttribute(attributes: Buffer, type: number): Buffer | undefined {
-  for (let rest = attributes; rest.length >= 4 && rest.readUInt16LE(0) >= 4; ) {
+  for (let rest = attributes; rest.length >= 4 && rest.readUInt16LE(0) >= 4;) {
     const size = rest.readUInt16LE(0);
     if (rest.readUInt16LE(2) === type) return rest.subarray(4, size);
     rest = rest.subarray(roundUp(size, 4));
@@ -37,7 +37,7 @@ export function findAttribute(attributes: Buffer, type: number): Buffer | undefi
 /** Returns the datagrams that answer the requests in one datagram. */
 export function answerNetlink(system: System, port: number, datagram: Buffer, protocol: NetlinkProtocol): Buffer[] {
   const answers: Buffer[] = [];
-  for (let rest = datagram; rest.length >= headerSize; ) {
+  for (let rest = datagram; rest.length >= headerSize;) {
     const size = rest.readUInt32LE(0);
     if (size < headerSize || size > rest.length) break;
     answers.push(...answerOne(system, port, rest.subarray(0, size), protocol));

@@ -73,7 +73,7 @@ function scramProof(password: string, challenge: string): string {
 
 function decodeRow(body: Buffer): string {
   const values: string[] = [];
-  for (let at = 2; at < body.length; ) {
+  for (let at = 2; at < body.length;) {
     const end = at + 4 + Math.max(0, body.readInt32BE(at));
     values.push(body.toString('utf8', at + 4, end));
     at = end;

@@ -10,7 +10,7 @@ import { expect, it, onTestFinished } from 'vitest';
 const run = promisify(execFile);
 const repository = fileURLToPath(new URL('../../../../..', import.meta.url));
 
-it.each([20, 22, 24])('simulated processes pass their tests on Node.js %i', async (major) => {
+it.each([26])('simulated processes pass their tests on Node.js %i', async (major) => {
   const folder = mkdtempSync(join(tmpdir(), 'pitchpole-node-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   // The package `node` installs this one by a script. Naming it directly needs no script.

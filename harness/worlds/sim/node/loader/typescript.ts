@@ -24,7 +24,7 @@ export function compileTypeScript(path: string, source: string, isModule: boolea
     result = transformSync(source, {
       loader: path.endsWith('x') ? 'tsx' : 'ts',
       format: isModule ? 'esm' : 'cjs',
-      target: 'node20',
+      target: 'node26',
       sourcefile: pathToFileURL(path).href,
       sourcemap: 'external',
       tsconfigRaw: { compilerOptions } as TsconfigRaw,

@@ -11,7 +11,7 @@ import { createRandomFunctions } from './random.ts';
 import { withCallback } from './thread-pool.ts';
 import { createSubtle, keyAdvice } from './web-crypto.ts';
 
-type Encoding = KeyExportOptions<'pem'> | undefined;
+type Encoding = KeyExportOptions | undefined;
 
 const keyGenerators = [
   'generatePrime',
@@ -36,6 +36,7 @@ export const createCrypto: Factory<Runtime> = (owner) => {
     generateKey: withCallback(owner, generateKeySync),
     pbkdf2: withCallback(owner, crypto.pbkdf2Sync),
     scrypt: withCallback(owner, crypto.scryptSync),
+    argon2: withCallback(owner, crypto.argon2Sync),
     hkdf: withCallback(owner, crypto.hkdfSync),
     checkPrime: withCallback(owner, crypto.checkPrimeSync),
     ...keyPairFunctions(owner, bytesOf),
@@ -43,9 +44,6 @@ export const createCrypto: Factory<Runtime> = (owner) => {
     verify: withCallback(owner, crypto.verify),
     diffieHellman: withCallback(owner, crypto.diffieHellman),
   };
-  // Added in Node.js 24.
-  const argon2Sync = Reflect.get(crypto, 'argon2Sync') as (() => unknown) | undefined;
-  if (argon2Sync !== undefined) replacements.argon2 = withCallback(owner, argon2Sync);
   for (const name of keyGenerators) replacements[name] = refusingFunction(owner, `crypto.${name}`, keyAdvice);
   return copyModule(crypto, replacements);
 };

@@ -1,5 +1,7 @@
 /** Key pairs and ECDSA signatures from the process's seeded bytes, because OpenSSL's own randomness cannot be seeded. */
-import { checkPrimeSync, createECDH, createHash, createPrivateKey, type JsonWebKey, type KeyObject } from 'node:crypto';
+import { checkPrimeSync, createECDH, createHash, createPrivateKey, type KeyObject, type webcrypto } from 'node:crypto';
+
+type JsonWebKey = webcrypto.JsonWebKey;
 
 export type RandomBytes = (size: number) => Buffer;
 

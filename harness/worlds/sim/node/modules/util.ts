@@ -38,7 +38,7 @@ export const createUtil: Factory = (owner) => {
     deprecate,
     debuglog,
     debug: debuglog,
-    // Added in Node.js 24. They hold on to the real timers.
+    // They hold on to the real timers.
     debounce: refusingFunction(owner, 'util.debounce', 'Use setTimeout instead.'),
     throttle: refusingFunction(owner, 'util.throttle', 'Use setTimeout instead.'),
     parseArgs: (config?: ParseArgsConfig) => util.parseArgs({ ...config, args: config?.args ?? process.argv.slice(2) }),

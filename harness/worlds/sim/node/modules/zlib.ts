@@ -16,7 +16,7 @@ interface NativeHandle {
 /** The function that each handle would call after a write. */
 const writeCallbacks = new WeakMap<NativeHandle, () => void>();
 
-/** One stream of each native class. Zstandard was added in Node.js 22. */
+/** One stream of each native class. */
 const creators = [
   'createGunzip',
   'createBrotliCompress',

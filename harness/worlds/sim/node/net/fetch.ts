@@ -27,7 +27,7 @@ export const networkGlobals: Readonly<Record<string, Factory>> = {
   ...Object.fromEntries(classes.map((name): [string, Factory] => [name, (owner) => fromUndici(owner, name)])),
 };
 
-/** In Node.js 24, the stream of a `Blob`, such as an uploaded file, waits for the real event loop between chunks. */
+/** The stream of a `Blob`, such as an uploaded file, waits for the real event loop between chunks. */
 export const blobStreamPatch: Patch = () =>
   replaceInProcess(
     Blob.prototype,

@@ -39,7 +39,7 @@ export function symbolOf(holder: object, description: string): symbol {
   if (symbol !== undefined) return symbol;
   throw new Error(
     `The simulator does not support Node.js ${process.version}: its internal symbol "${description}" is missing. ` +
-      'Use Node.js 20, 22 or 24.',
+      'Use Node.js 26.',
   );
 }
 

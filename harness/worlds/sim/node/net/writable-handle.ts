@@ -1,7 +1,7 @@
 import { SimulatedHandle } from './handle.ts';
 import type { NativeRequest } from './internals.ts';
 
-/** Later releases of Node.js 24 pass no request, and expect one as the result if the write has to wait. */
+/** Node.js may pass no request, and then expects one as the result if the write has to wait. */
 export type WriteRequest = NativeRequest | null;
 export type WriteResult = NativeRequest | number;
 

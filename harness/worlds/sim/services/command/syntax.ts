@@ -34,7 +34,7 @@ export function parseScript(text: string): SimpleCommand[][] {
   const lists: SimpleCommand[][] = [[]];
   let command: { words: string[]; line: number } | undefined;
   let [line, continues] = [1, false];
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     token.lastIndex = at;
     const [found] = token.exec(text) ?? [];
     if (found === undefined) throw new UnsupportedLine(line);

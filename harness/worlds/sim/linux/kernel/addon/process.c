@@ -13,6 +13,9 @@
 // How often to measure a kernel's memory, and to look whether a silent one still exists.
 static const struct timespec tick = {.tv_nsec = 25000000};
 
+// The descriptors stay open for the kernel, which the analyzer takes for a leak.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wanalyzer-fd-leak"
 static bool create_shared_memory(void) {
   int memory = memfd_create("pitchpole-shared", 0);
   return memory >= 0 && ftruncate(memory, SHARED_MEMORY_SIZE) == 0 && dup2(memory, SHARED_MEMORY_DESCRIPTOR) >= 0;
@@ -27,6 +30,7 @@ static _Noreturn void become_kernel(const char *path, int mailbox, pid_t parent)
   }
   _exit(127);
 }
+#pragma GCC diagnostic pop
 
 // fork would copy the page tables of all of Node.js. No handler may run while the child borrows its memory.
 static pid_t spawn(const char *path, int mailbox) {
@@ -65,7 +69,7 @@ int launch_kernel(Kernel *kernel, const char *path) {
 // The first process is reaped last, so that its ID cannot name another group before `stop_kernel` has used it.
 bool reap_processes(Kernel *kernel) {
   for (;;) {
-    siginfo_t ended = {0};
+    siginfo_t ended = {};
     if (waitid(P_PGID, kernel->pid, &ended, WEXITED | WNOHANG | WNOWAIT) < 0) return false;
     if (ended.si_pid == 0) return true;
     if (ended.si_pid == kernel->pid || ended.si_code != CLD_EXITED) return false;

@@ -56,7 +56,7 @@ SYSCALL(setrlimit, int resource, const struct rlimit *wanted) {
 }
 
 static long set_name(const char *name) {
-  char copy[sizeof current->name] = {0};
+  char copy[sizeof current->name] = {};
   for (size_t i = 0; i < sizeof copy - 1 && name[i] != '\0'; i++) copy[i] = name[i];
   memcpy(current->name, copy, sizeof copy);
   return current->id == current->process->id ? forward(SYS_prctl, VALUES(PR_SET_NAME, (long)copy)) : 0;

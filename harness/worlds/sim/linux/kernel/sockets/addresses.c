@@ -30,7 +30,7 @@ long read_ipv6_address(const struct in6_addr *ip, Address *address) {
 }
 
 struct in6_addr to_ipv6(const Address *address) {
-  struct in6_addr ip = {0};
+  struct in6_addr ip = {};
   ip.s6_addr32[2] = address->is_ipv6 ? 0 : MAPPED_MARK;
   ip.s6_addr32[3] = __builtin_bswap32(address->is_ipv6 ? is_loopback(address) : address->ip);
   return ip;
@@ -99,7 +99,7 @@ long read_destination(const Socket *socket, const void *from, socklen_t size, Ad
   if (socket->family == AF_NETLINK) return address->port == 0 ? 0 : missing("netlink port", address->port, EPERM);
   if (address->name_size == 0) return -EINVAL;
   if (address->name[0] == '\0') return 0;
-  struct stat status = {0};
+  struct stat status = {};
   error = forward(SYS_newfstatat, VALUES(AT_FDCWD, (long)address->name, (long)&status));
   address->inode = status.st_ino;
   return error;
@@ -113,7 +113,9 @@ long write_address(const Socket *socket, const Address *address, void *to, sockl
     struct sockaddr_in ipv4;
     struct sockaddr_in6 ipv6;
     struct sockaddr_nl netlink;
-  } result = {.any.ss_family = socket->family};
+  } result;
+  memset(&result, 0, sizeof result);
+  result.any.ss_family = socket->family;
   socklen_t length;
   switch (socket->family) {
   case AF_INET:
@@ -128,13 +130,13 @@ long write_address(const Socket *socket, const Address *address, void *to, sockl
     break;
   case AF_UNIX:
     length = NAME_OFFSET + address->name_size;
-    memcpy((char *)&result + NAME_OFFSET, address->name, address->name_size);
+    copy_start((char *)&result + NAME_OFFSET, address->name, address->name_size);
     break;
   default:
     length = sizeof result.netlink;
     result.netlink.nl_pid = address->port;
   }
-  memcpy(to, &result, MIN(*size, length));
+  copy_start(to, &result, MIN(*size, length));
   *size = length;
   return 0;
 }

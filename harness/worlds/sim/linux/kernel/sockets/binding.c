@@ -65,7 +65,7 @@ static void choose_name(Address *address) {
 static long create_socket_file(Address *address) {
   long error = forward(SYS_mknodat, VALUES(AT_FDCWD, (long)address->name, S_IFSOCK | 0777));
   if (error < 0) return error == -EEXIST ? -EADDRINUSE : error;
-  struct stat status = {0};
+  struct stat status = {};
   error = forward(SYS_newfstatat, VALUES(AT_FDCWD, (long)address->name, (long)&status));
   address->inode = status.st_ino;
   return error;

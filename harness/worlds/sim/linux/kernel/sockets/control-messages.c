@@ -43,7 +43,7 @@ static long read_byte(const struct cmsghdr *control, int lowest, uint8_t *byte) 
 
 // Each destination has only one interface, so the one that the message names is not used.
 static long read_source(const struct cmsghdr *control, Route *route) {
-  Address source = {0};
+  Address source = {};
   if (control->cmsg_level == IPPROTO_IP) {
     if (data_size_of(control) != sizeof(struct in_pktinfo)) return -EINVAL;
     source.ip = __builtin_bswap32(((struct in_pktinfo *)CMSG_DATA(control))->ipi_spec_dst.s_addr);

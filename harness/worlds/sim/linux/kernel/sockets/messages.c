@@ -28,7 +28,7 @@ static long use_destination(Socket *socket, const struct msghdr *message, int fl
 
 static long send_message(Socket *socket, const struct msghdr *message, int flags) {
   Transfer transfer;
-  Envelope envelope = {0};
+  Envelope envelope = {};
   long result = begin_message(&transfer, message, flags);
   if (result == 0) result = use_destination(socket, message, flags, &envelope);
   apply_udp_options(socket, &envelope);
@@ -49,7 +49,7 @@ static long write_source(const Socket *socket, struct msghdr *message, const Env
 static long receive_message(Socket *socket, struct msghdr *message, int flags) {
   if (flags & MSG_ERRQUEUE) return socket->has_queued_error ? missing("flags", MSG_ERRQUEUE, EAGAIN) : -EAGAIN;
   Transfer transfer;
-  Envelope envelope = {0};
+  Envelope envelope = {};
   long result = begin_message(&transfer, message, flags);
   if (result == 0) result = receive_on(socket, &transfer, &envelope);
   if (result >= 0) {

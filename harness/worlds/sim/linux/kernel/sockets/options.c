@@ -214,10 +214,11 @@ SYSCALL(getsockopt, int descriptor, int level, int name, void *to, socklen_t *si
     describe_tcp(socket, to, size);
     return 0;
   }
-  OptionValue value = {.name = ""};
+  OptionValue value;
+  memset(&value, 0, sizeof value);
   long length = get_value(socket, level, name, &value);
   if (length < 0) return length;
   *size = MIN(*size, length);
-  memcpy(to, &value, *size);
+  copy_start(to, &value, *size);
   return 0;
 }

@@ -15,14 +15,14 @@ long send_on(Socket *socket, Transfer *transfer, Envelope *envelope) {
 }
 
 static long read_socket(File *file, Transfer *transfer) {
-  Envelope envelope = {0};
+  Envelope envelope = {};
   long result = receive_on((Socket *)file, transfer, &envelope);
   free_rights(envelope.rights);
   return result;
 }
 
 static long write_socket(File *file, Transfer *transfer) {
-  Envelope envelope = {0};
+  Envelope envelope = {};
   apply_udp_options((Socket *)file, &envelope);
   return send_on((Socket *)file, transfer, &envelope);
 }

@@ -14,6 +14,14 @@
 #define UDP_SEGMENT_SIZE 103
 #define UDP_MERGE_SEGMENTS 104
 
+// Copies the start of a value. GCC 16's analyzer takes a local one for uninitialized if the size is not a constant.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wanalyzer-use-of-uninitialized-value"
+static inline void copy_start(void *to, const void *value, size_t size) {
+  memcpy(to, value, size);
+}
+#pragma GCC diagnostic pop
+
 typedef struct Address {
   uint32_t ip;   // in host order
   uint32_t port; // netlink uses all 32 bits

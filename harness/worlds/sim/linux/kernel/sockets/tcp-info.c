@@ -38,13 +38,13 @@ static void describe_connection(const Socket *socket, struct tcp_info *info) {
 }
 
 void describe_tcp(const Socket *socket, void *to, socklen_t *size) {
-  struct tcp_info info = {
-      .tcpi_state = tcp_state_of(socket),
-      .tcpi_snd_cwnd = 10,
-      .tcpi_reordering = 3,
-      .tcpi_pacing_rate = ~0ULL,
-      .tcpi_max_pacing_rate = ~0ULL,
-  };
+  // An initializer need not clear the padding, which the program can read.
+  struct tcp_info info;
+  memset(&info, 0, sizeof info);
+  info.tcpi_state = tcp_state_of(socket);
+  info.tcpi_snd_cwnd = 10;
+  info.tcpi_reordering = 3;
+  info.tcpi_pacing_rate = info.tcpi_max_pacing_rate = ~0ULL;
   if (socket->state == LISTENING) {
     // For a listener, Linux reuses these two fields.
     info.tcpi_unacked = socket->queued;
@@ -56,5 +56,5 @@ void describe_tcp(const Socket *socket, void *to, socklen_t *size) {
     if (socket->state == CONNECTED) describe_connection(socket, &info);
   }
   *size = MIN(*size, INFO_SIZE);
-  memcpy(to, &info, *size);
+  copy_start(to, &info, *size);
 }

@@ -45,7 +45,7 @@ static Leaf real_leaf(uint32_t number) {
 
 // The leaves are described under CPUID in volume 2 of Intel's Software Developer's Manual.
 static Leaf simulated_leaf(uint32_t number, uint32_t index) {
-  const Leaf empty = {0};
+  const Leaf empty = {};
   switch (number) {
   case 0:
     return (Leaf){0xd, signature_INTEL_ebx, signature_INTEL_ecx, signature_INTEL_edx};
@@ -75,7 +75,7 @@ static Leaf simulated_leaf(uint32_t number, uint32_t index) {
 
 CpuFeatures mask_cpu(void) {
   // Both fault on a host that is too old, which is better found out now.
-  Vectors vectors = {0};
+  Vectors vectors = {};
   save_vectors(&vectors);
   __asm__ volatile("wrfsbase %0" : : "r"(0L));
 

@@ -160,7 +160,7 @@ CASE(identity) {
   SHOW(limit.rlim_cur);
   SHOW(setuid(getuid()));
   SHOW(getgroups(0, NULL) >= 0);
-  unsigned long entry[2] = {0};
+  unsigned long entry[2] = {};
   int vector = open("/proc/self/auxv", O_RDONLY);
   while (read(vector, entry, sizeof entry) > 0 && entry[0] != AT_PAGESZ) continue;
   SHOW(entry[1]);

@@ -107,7 +107,7 @@ static void play_unix_stream(void) {
 
 // TCP delivers later, so each read waits for bytes that are known to be under way.
 static void play_tcp(void) {
-  int pair[2], unread[2] = {0};
+  int pair[2], unread[2] = {};
   tcp_pair(arguments[1], pair);
   for (int step = 0; step < 20; step++) {
     int end = below(2), choice = below(12);

@@ -97,7 +97,7 @@ CASE(streams) {
 }
 
 static struct tcp_info info_of(int descriptor) {
-  struct tcp_info info = {0};
+  struct tcp_info info = {};
   SHOW(getsockopt(descriptor, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){sizeof info}));
   return info;
 }

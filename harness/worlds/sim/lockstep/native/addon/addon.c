@@ -39,7 +39,7 @@ static int64_t integer_at(const Call *call, int index) {
 }
 
 static Bytes bytes_at(const Call *call, int index) {
-  Bytes bytes = {0};
+  Bytes bytes = {};
   napi_get_buffer_info(call->env, call->values[index], (void **)&bytes.data, &bytes.size);
   return bytes;
 }

@@ -107,7 +107,7 @@ REPLACE int usleep(useconds_t micros) {
 }
 
 REPLACE unsigned sleep(unsigned seconds) {
-  struct timespec remaining = {0};
+  struct timespec remaining = {};
   nanosleep(&(struct timespec){seconds, 0}, &remaining);
   return remaining.tv_sec;
 }

@@ -1,4 +1,4 @@
-/** The README's two commands, in a fresh copy of the repository on Node.js 24. */
+/** The README's two commands, in a fresh copy of the repository on the newest release of Node.js 26. */
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
@@ -8,7 +8,7 @@ import { copyCheckout } from '../testing/checkout.ts';
 import { sameSeed } from '../testing/program.ts';
 import { installNode } from '../worlds/platforms/machine.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'pitchpole-node-24-'));
+const folder = mkdtempSync(join(tmpdir(), 'pitchpole-readme-commands-'));
 const cwd = join(folder, 'pitchpole');
 // The variables of `npm run` and of Vitest would point the commands at this repository.
 const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(npm_|VITEST)/.test(name)));
@@ -22,7 +22,7 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 test.each([
-  ['npm exec --call "node --version"', /^v24\./],
+  ['npm exec --call "node --version"', /^v26\./],
   ['npm ci && npx pitchpole run', /\d+ PASS\b.* runs/],
   ['npm cit', /Tests +\d+ passed/],
 ])('%s', { timeout: 1_800_000 }, async (command, shows) => {
