@@ -141,7 +141,7 @@ async function loadInstrumenter(): Promise<Instrumenter> {
     throw new HarnessError({
       code: 'missing',
       message: `Mutation testing requires \`${packageName}\`, which is not installed.`,
-      hint: `Install it with \`npm install --save-dev ${packageName}@9\`.`,
+      hint: `Install it with \`npm install --save-dev ${packageName}@10\`.`,
       cause,
     });
   }

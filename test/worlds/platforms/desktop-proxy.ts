@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, request, type Server } from 'node:http';
 import { connect } from 'node:net';
 import { type Duplex, pipeline } from 'node:stream';
-import { json } from 'node:stream/consumers';
+import { buffer, json } from 'node:stream/consumers';
 
 /** After each start of a container, so many inspections show no published port. */
 const inspectionsWithoutPorts = 3;
@@ -35,7 +35,9 @@ export async function startDesktopProxy(path: string, socketPath: string): Promi
   server.keepAliveTimeout = 0;
 
   // The body of an attach request is passed on after the engine's response, so it reaches the container's stdin.
-  server.on('upgrade', ({ url }: IncomingMessage, client: Duplex, body: Buffer) => {
+  server.on('upgrade', async (attach: IncomingMessage, client: Duplex, rest: Buffer) => {
+    const { url } = attach;
+    const body = Buffer.concat([await buffer(attach), rest]);
     const engine = connect({ path: socketPath, allowHalfOpen: true });
     engine.write(`POST ${url} HTTP/1.1\r\nHost: docker\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n`);
     pipeline(engine, client, ignore);

@@ -119,6 +119,7 @@ test('an offer of HTTP/2 is declined, and the request is kept', async () => {
   await once(client, 'data');
   client.destroy();
   expect(proxy.exchanges()).toMatchObject([{ response: 'hi' }]);
+  expect(proxy.exchanges()[0]?.headers).not.toHaveProperty('upgrade');
 });
 
 test('a short generated script is kept, decompressed', async () => {

@@ -119,15 +119,13 @@ export async function openProxy(
     }
   }
 
-  const server = createServer({ maxHeaderSize, keepAliveTimeout: 0 }, (...both) => void serve(...both));
+  const options = { maxHeaderSize, keepAliveTimeout: 0, shouldUpgradeCallback: acceptsUpgrade };
+  const server = createServer(options, (...both) => void serve(...both));
   // A page may need its WebSocket, although a flow cannot have one.
   server.on('upgrade', (request, client, rest) => {
     const route = sockets.get(request.socket) as Route;
-    // Java's client offers HTTP/2 with each plain request. The offer is declined, so that the request can be recorded.
-    const isOffer = request.headers.upgrade === 'h2c';
-    client.unshift(Buffer.concat([headOf(request, isOffer ? ['upgrade', 'connection', 'http2-settings'] : []), rest]));
-    if (isOffer) server.emit('connection', client);
-    else passThrough(client, tracked(connectTo(route), route));
+    client.unshift(Buffer.concat([headOf(request), rest]));
+    passThrough(client, tracked(connectTo(route), route));
   });
 
   const accept: RecordingProxy['accept'] = (client, route) =>
@@ -161,8 +159,14 @@ export async function openProxy(
   };
 }
 
-function headOf(request: IncomingMessage, omitted: readonly string[]): Buffer {
-  const headers = Object.entries(headersOf(request)).filter(([name]) => !omitted.includes(name));
-  const lines = headers.map(([name, value]) => `${name}: ${value}\r\n`);
+/** Java's client offers HTTP/2 with each plain request. The offer is removed, so that the request can be recorded. */
+function acceptsUpgrade({ headers }: IncomingMessage): boolean {
+  if (headers.upgrade !== 'h2c') return true;
+  for (const name of ['upgrade', 'connection', 'http2-settings']) delete headers[name];
+  return false;
+}
+
+function headOf(request: IncomingMessage): Buffer {
+  const lines = Object.entries(headersOf(request)).map(([name, value]) => `${name}: ${value}\r\n`);
   return Buffer.from(`${request.method} ${request.url} HTTP/1.1\r\n${lines.join('')}\r\n`, 'latin1');
 }

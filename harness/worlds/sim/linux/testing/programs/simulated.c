@@ -129,7 +129,7 @@ static void *mark_later(void *unused) {
 CASE(count_for_ever) {
   pthread_t other;
   pthread_create(&other, NULL, mark_later, NULL);
-  for (;;) is_released++;
+  for (unsigned turns = 0;; turns++) is_released = turns;
 }
 
 __attribute__((noinline)) static unsigned long count_until_released(void) {
