@@ -43,6 +43,7 @@ it('mutates a log that is a data structure, and a condition that guards more tha
     'ConditionalExpression',
     'ConditionalExpression',
     'BlockStatement',
+    'CallExpression',
   ]);
 });
 

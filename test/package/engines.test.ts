@@ -9,7 +9,7 @@ const lock: { packages: Record<string, { engines?: { node?: string } }> } = requ
 
 test('every locked package supports the oldest Node.js that the README names', () => {
   const readme = readFileSync(new URL('../../README.md', import.meta.url), 'utf8');
-  const [, oldest = ''] = /Node\.js ([\d.]+) or later/.exec(readme) ?? [];
+  const oldest = `${/Node\.js (\d+) or later/.exec(readme)?.[1]}.0.0`;
   const ranges = Object.entries(lock.packages).map(([path, { engines }]) => ({ path, range: engines?.node ?? '*' }));
   expect(ranges.filter(({ range }) => !semver.satisfies(oldest, range))).toEqual([]);
 });

@@ -1,8 +1,6 @@
 /** `Map.groupBy`, with a type that says that no group is empty. */
-export const groupBy = Map.groupBy as <Item, Key>(
-  items: Iterable<Item>,
-  keyOf: (item: Item) => Key,
-) => Map<Key, [Item, ...Item[]]>;
+export const groupBy = <Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, [Item, ...Item[]]> =>
+  Map.groupBy(items, keyOf) as Map<Key, [Item, ...Item[]]>;
 
 /** Splits items into those with the same key. Groups and their items keep their order. */
 export const groupsOf = <Item>(items: readonly Item[], keyOf: (item: Item) => string): readonly [Item, ...Item[]][] => [

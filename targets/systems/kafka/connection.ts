@@ -6,21 +6,28 @@
  * record can be attributed to the broker.
  */
 import type * as Library from '@platformatic/kafka';
+import type * as Protocol from '@platformatic/kafka/apis';
 import type { NodeId } from '#harness/core/model/types';
-import { load, withTimeout } from '../parts/library.ts';
+import { installOf, load, withTimeout } from '../parts/library.ts';
 import type { Session } from '../parts/session-client.ts';
 
-export const library = '@platformatic/kafka';
+const name = '@platformatic/kafka';
+/** Version 1 lacks this entry point. */
+const protocolName = `${name}/apis`;
 
-let loaded: typeof Library | undefined;
-export const protocol = (): typeof Library => (loaded ??= load<typeof Library>(library));
+export const install = installOf(protocolName, `${name}@2`);
+
+let loaded: { readonly library: typeof Library; readonly protocol: typeof Protocol } | undefined;
+const modules = (): NonNullable<typeof loaded> => (loaded ??= { library: load(name), protocol: load(protocolName) });
+export const library = (): typeof Library => modules().library;
+export const protocol = (): typeof Protocol => modules().protocol;
 
 /** Much longer than a normal response, and shorter than a fault. */
 const timeoutMs = 2000;
 
 export interface Broker extends Session {
   request<Args extends unknown[], Result>(
-    apiRequest: { readonly api: Library.API<Args, Result> },
+    apiRequest: { readonly api: Protocol.API<Args, Result> },
     ...args: NoInfer<Args>
   ): Promise<Result>;
 }
@@ -36,7 +43,7 @@ export const isBrokerError = (error: unknown, name: string): boolean =>
 
 /** Connects to `host:port`. Rejects if the broker does not accept the connection in time. */
 export async function connect(address: string): Promise<Broker> {
-  const { Connection, ResponseError } = protocol();
+  const { Connection, ResponseError } = library();
   const [host = '', port] = address.split(':');
   const connection = new Connection('pitchpole', { connectTimeout: timeoutMs });
   // Errors reach the caller as rejections. Without a listener, this event would crash the process.

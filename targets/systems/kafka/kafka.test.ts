@@ -5,7 +5,6 @@ import { type Broker, BrokerError, protocol } from './connection.ts';
 import { kafka } from './patterns.ts';
 import { createProducer } from './producer.ts';
 import { controlBit, type ProduceOptions, readAll, visibleIn } from './records.ts';
-import { apiKeys } from './transactions.ts';
 
 const { produceV11, metadataV12, initProducerIdV4, findCoordinatorV4 } = protocol();
 
@@ -28,7 +27,6 @@ describe('a producer', () => {
         sent.push(`${options.producerId}:${options.sequences?.getWithDefault('log:0', 0)}`);
       }
       if (apiRequest.api.key === failing && errors.length > 0) throw new BrokerError(errors.shift());
-      if (Object.values(apiKeys).includes(apiRequest.api.key)) return 0;
       if (apiRequest === metadataV12)
         return { topics: [{ partitions: [{ partitionIndex: 0, leaderId: 1, replicaNodes: [], isrNodes: [] }] }] };
       if (apiRequest === findCoordinatorV4) return { coordinators: [{ nodeId: 1 }] };
@@ -60,7 +58,7 @@ describe('a producer', () => {
   });
 
   test('records info for a failed commit, and continues with a new producer ID', async () => {
-    const { send, sent } = producerOf({ transactions: true }, ['NOT_COORDINATOR'], apiKeys.endTxn);
+    const { send, sent } = producerOf({ transactions: true }, ['NOT_COORDINATOR'], protocol().endTxnV3.api.key);
     expect([await send(), await send()]).toEqual(['info', 'ok']);
     expect(sent).toEqual(['1:0', '2:0']);
   });

@@ -9,12 +9,11 @@ import type { FaultRule, Scenario } from '#harness/core/model/target';
 import type { JsonObject, VariantSettings } from '#harness/core/model/types';
 import { defineFlaw, definePattern, defineTarget } from '../../catalogue/define.ts';
 import { killAll } from '../parts/crashes.ts';
-import { installOf } from '../parts/library.ts';
 import { allOfRole, clockJumps, faultsInTurn } from '../parts/scenarios.ts';
 import { appendClient, logClient, publishClient } from './client.ts';
 import { leads, system } from './cluster.ts';
 import { configuration } from './configuration/index.ts';
-import { library } from './connection.ts';
+import { install } from './connection.ts';
 
 const appendOptions = { readShare: 0.02, operationsPerKey: 1000, linearizable: false };
 
@@ -294,7 +293,7 @@ const consistency = definePattern({
 export const kafka = defineTarget({
   name: 'kafka',
   kind: 'system',
-  install: installOf(library),
+  install,
   worlds: ['docker'],
   roles: allOfRole('broker'),
   defaultNodes: 3,

@@ -7,7 +7,7 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Completion, Json, NodeId, VariantSettings } from '#harness/core/model/types';
 import { errorMessage } from '#harness/core/util/errors';
-import { type Broker, type Brokers, isBrokerError, protocol } from './connection.ts';
+import { type Broker, type Brokers, isBrokerError, library, protocol } from './connection.ts';
 import { type ProduceOptions, produce } from './records.ts';
 import { coordinatorOf, leadership, partitionOf, topic } from './topic.ts';
 import { addPartition, endTransaction } from './transactions.ts';
@@ -99,7 +99,8 @@ async function retryWhileCompleting(begin: () => Promise<unknown>, tries = 10): 
 }
 
 async function register({ request }: Broker, transactionalId: string | null): Promise<Identity> {
-  const { initProducerIdV4, NumericMap } = protocol();
+  const { initProducerIdV4 } = protocol();
+  const { NumericMap } = library();
   const { producerId, producerEpoch } = await request(initProducerIdV4, transactionalId, transactionTimeoutMs, -1n, -1);
   return { producerId, producerEpoch, sequences: new NumericMap() };
 }

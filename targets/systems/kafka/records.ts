@@ -1,6 +1,7 @@
 /** Produces and fetches records with one request each, and reads a complete partition. */
 import { randomUUID } from 'node:crypto';
-import type { CreateRecordsBatchOptions, fetchV12 } from '@platformatic/kafka';
+import type { CreateRecordsBatchOptions } from '@platformatic/kafka';
+import type { fetchV12 } from '@platformatic/kafka/apis';
 import type { Json } from '#harness/core/model/types';
 import { type Broker, protocol } from './connection.ts';
 import { topic } from './topic.ts';

@@ -10,8 +10,10 @@ import { cwd } from 'node:process';
 import { pathToFileURL } from 'node:url';
 
 /** Implements `Target.install`: returns the install command if the library is missing. */
-export const installOf = (name: string) => (): string | undefined =>
-  requireFrom(name) === undefined ? `npm install --save-dev ${name}` : undefined;
+export const installOf =
+  (name: string, toInstall = name) =>
+  (): string | undefined =>
+    requireFrom(name) === undefined ? `npm install --save-dev ${toInstall}` : undefined;
 
 export function load<T>(name: string): T {
   const require = requireFrom(name);

@@ -27,7 +27,7 @@ export const basePackages = [
   ...['util-linux', 'mount', 'iptables', 'iproute2', 'e2fsprogs'],
 ];
 /** The libraries that the Node binary needs. The official image already has them. */
-const nodeLibraries = ['libc6', 'libstdc++6', 'libgcc-s1'];
+const nodeLibraries = ['libc6', 'libstdc++6', 'libgcc-s1', 'libatomic1'];
 const locale = 'ENV LANG=C.UTF-8';
 
 /** Returns the base image's reference, building it if needed. Mechanism nodes and the fault agent run on it. */

@@ -20,7 +20,11 @@ type Place = Pick<CodeFunction, 'file' | 'line'>;
 const toolTimeoutMs = 120_000;
 const rustSymbol = /^_R|^_ZN.*17h[\da-f]{16}E/;
 const standardPackages = ['std', 'core', 'alloc', '__rustc', '__gnu_cxx', '__cxxabiv1'];
-const standardFiles = /^\/rustc\/|^\/rust\/deps\/|^\/usr\/(include|lib)\/|\/library\/(std|core|alloc)\/src\//;
+const standardFiles = [
+  /^\/usr\/(include|lib)\/|\/libgcc\//,
+  // Rust's standard library, and the crates that were built into it.
+  /^\/rustc\/|\/library\/(std|core|alloc)\/src\/|^\/rust\/deps\/|^\/cargo\/registry\/[\da-f]+\//,
+];
 const filesOfDependencies = /\/(\.cargo|registry\/src|vendor|third[_-]?party|deps|_deps|external)\//;
 const nowhere: Place = { file: '', line: 0 };
 
@@ -43,7 +47,7 @@ export async function withNativeNames(
   return functions.flatMap(({ name: symbol, isReached }, index) => {
     const [name = symbol, place = nowhere] = [names[index], places[index]];
     const scope = scopeOf(name);
-    const isStandard = standardPackages.includes(scope ?? '') || standardFiles.test(place.file);
+    const isStandard = standardPackages.includes(scope ?? '') || standardFiles.some((files) => files.test(place.file));
     // Where the program's own code has lines, the rest is a linked library such as libc.
     if (isStandard || (isSourceKnown && place.file === '')) return [];
     const folder = place.file === '' || rustSymbol.test(symbol) ? undefined : dirname(place.file);
