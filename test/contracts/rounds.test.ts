@@ -61,6 +61,12 @@ describe('written steps', () => {
     expect(result.valid).toBe('valid');
   });
 
+  it('do not count a delay from the election of a node that was leading already', async () => {
+    const round = roundOf('read', [served, 'follower', swap], [{ on: 'leader' }, 'leader', swap]);
+    const result = await play({ ...round, steps: round.steps.map((step) => ({ ...step, delayMs: 15 })) });
+    expect(sentencesOf(result)[1]).toMatch(/^After [\d.]+ ms, the leader/);
+  });
+
   it('inject a fault at the instant of an acknowledgement', async () => {
     const { history } = await play(roundOf('read', [served, 'leader', swap]));
     const acknowledgements = history.operations.filter(

@@ -74,3 +74,17 @@ test('a step that was told at its end has the time of its start', () => {
   const { rounds } = leadUpOf(...lossAt(450, [kill], { text: 'Now a failover begins.', at: milliseconds(205) }));
   expect(rounds[0]?.steps[0]?.at).toBe(milliseconds(205));
 });
+
+test.each([
+  [0.000001, 'Right afterwards, a read'],
+  [20, 'After 20 ms, a read'],
+])('a read that recovers %d ms after a stale one', (delay, opening) => {
+  const stale = { name: 'stale-read', because: '', operations: [0, 1], at: milliseconds(451) };
+  const operations = [
+    ok('write', 1, null, 210, 211),
+    ok('read', null, null, 450, 451),
+    ok('read', null, 1, 451 + delay, 480),
+  ];
+  const { aftermath } = leadUpOf(historyOf({ operations, faults: [kill] }), played, stale);
+  expect(aftermath).toEqual([expect.stringContaining(opening)]);
+});
