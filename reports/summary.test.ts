@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { type Draft, historyOf, ok } from '../checkers/lib/history.fixture.ts';
-import { summarize } from './summary.ts';
+import { mainAnomaly, summarize } from './summary.ts';
 
 const times = (count: number, draft: (at: number) => Draft): Draft[] =>
   Array.from({ length: count }, (_, position) => draft(position * 100));
@@ -36,4 +36,10 @@ it("shows an invariant's read with the read before it and the nearest requests, 
 
 it('shows only the first and the last poll of an invariant that never came to hold', () => {
   expect(excerpt(indices('queue').slice(-1))).toEqual(['queue 5000', 'queue 6900']);
+});
+
+it('the main anomaly is the one of its name that has steps, so that the evidence and the steps agree', () => {
+  const loss = { name: 'lost-write', because: '', operations: [] };
+  const told = { ...loss, reproduction: ['Round 1:'] };
+  expect(mainAnomaly([loss, told], ['lost-write'])).toBe(told);
 });

@@ -22,7 +22,9 @@ export const mainAnomaly = (anomalies: readonly Anomaly[], expected: readonly st
   // Each read of a lost write is also stale, and the loss is what matters.
   const hasStaleRead = anomalies.some(({ name }) => name === 'stale-read');
   const loss = hasStaleRead ? anomalies.find(({ name }) => name === 'lost-write') : undefined;
-  return matches.find((anomaly) => anomaly.counterexample !== undefined) ?? matches[0] ?? loss ?? anomalies[0];
+  const main = matches.find((anomaly) => anomaly.counterexample !== undefined) ?? matches[0] ?? loss ?? anomalies[0];
+  // Only one anomaly of a name has the steps that led to it, and they are told beside its evidence.
+  return anomalies.find(({ name, id, reproduction }) => name === main?.name && id === main.id && reproduction) ?? main;
 };
 
 /** The timeline is hard to read with more operations. */

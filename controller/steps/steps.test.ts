@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { fault, historyOf, note } from '../../checkers/lib/history.fixture.ts';
-import { episodeNote } from '../../harness/core/measure/episodes.ts';
 import type { Round } from '../../harness/core/search/round.ts';
+import { episodeNote } from '../../harness/core/search/round.ts';
 import { createRandom } from '../../harness/core/util/random.ts';
 import { problemOf } from '../../harness/histories/line-schema.ts';
 import { allAbilities } from '../../workloads/search/draw/abilities.fixture.ts';

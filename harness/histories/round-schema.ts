@@ -1,7 +1,8 @@
 /** Validates a stored round, which a user may have edited. A step that the player does not know would test nothing. */
-import { episodeNote } from '../core/measure/episodes.ts';
+
 import { unknownNode } from '../core/model/types.ts';
 import type { Trigger } from '../core/search/round.ts';
+import { episodeNote } from '../core/search/round.ts';
 import { count, type Fields, type Issue, listOf, number, object, oneOf, optional, string, variants } from './schema.ts';
 
 const trigger = variants<Trigger['on']>('on', {

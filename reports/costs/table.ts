@@ -1,6 +1,6 @@
 /** The table of what each fault has cost, as every reporter shows it. */
 
-import { percentileIn, sizeOf } from '../../harness/core/costs/histogram.ts';
+import { percentileIn } from '../../harness/core/costs/histogram.ts';
 import { labelOfCause } from '../../harness/core/costs/labels.ts';
 import {
   addCosts,
@@ -83,14 +83,15 @@ function outageCells({ longest, outages }: Service, times: number): Cell[] {
   if (longest === undefined) return times === 0 ? [{ text: '' }, { text: '' }] : [notMeasured, notMeasured];
   const { value, margin } = longest;
   if (value === 0) return [{ text: `< ${timeText(roundedUp(margin ?? 0))}` }, { text: '' }];
-  const median = sizeOf(outages) === 1 ? value : Math.min(value, percentileIn(outages, 0.5) ?? 0);
+  const median = percentileIn(outages, 0.5);
+  const isOnlyTime = times === 1;
   return [
     {
       text: `${margin === undefined ? '≥ ' : ''}${timeText(value)}`,
       ...(margin !== undefined && margin > 0 && { margin: `+${timeText(roundedUp(margin))}` }),
       worst: longest,
     },
-    { text: timeText(median) },
+    median === undefined ? notMeasured : { text: timeText(isOnlyTime ? value : Math.min(value, median)) },
   ];
 }
 
@@ -108,6 +109,7 @@ const timeText = (time: Nanos): string => (time === 0 ? '0 s' : formatDuration(N
 export const costLegend = (world: WorldKind): string =>
   [
     `Times are ${world === 'sim' ? 'simulated' : 'real'}.`,
+    'More writes may have been lost: one that was overwritten before a read goes unnoticed.',
     '+: an outage may have been this much longer, because no request was sent then.',
     '<: none was seen, and a shorter one could hide between two requests.',
     '≥: it outlasted its run. –: too few requests to tell. Medians and latencies are rounded by up to 5%.',

@@ -19,7 +19,7 @@ function linesOf({ target, world, costs }: ServiceCosts, isVerbose: boolean): st
   const rows = isVerbose || all.length <= shortRows + 1 ? all : all.slice(0, shortRows);
   const more = rows.length < all.length ? ` The report has ${counted(all.length - rows.length, 'more row')}.` : '';
   const clock = world === 'sim' ? 'simulated' : 'real';
-  const legend = `Lost writes, stale reads, and the longest ${clock} time without service. After + stands how much longer it may have been.${more}`;
+  const legend = `The lost writes and stale reads that were noticed, and the longest ${clock} time without service. After + stands how much longer it may have been.${more}`;
   return [
     '',
     `What each fault cost ${visible(target)}`,

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { splitBrain } from '../../checkers/coordination/split-brain.ts';
 import { fault, historyOf, leads, note, ok } from '../../checkers/lib/history.fixture.ts';
 import { exemptions } from '../../harness/core/exemptions/exemptions.ts';
-import { episodeNote } from '../../harness/core/measure/episodes.ts';
+import { episodeNote } from '../../harness/core/search/round.ts';
 import { exceptForgottenTerms, exceptUnprovenTerms } from '../../workloads/contracts/consensus/rules/terms.ts';
 import { quiet, runOf, storeWith } from '../search/store.fixture.ts';
 

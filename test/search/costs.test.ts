@@ -37,12 +37,14 @@ it('a pass says for how long a service was down after its fault had ended, in ea
   expect(page).toContain(`href="./${file}"`);
 });
 
-it('a night is slower than the last if a fault costs more', async () => {
+it('a night is slower than the last three if a fault costs much more', async () => {
   const [before, tonight] = [await search(downFor(500), 1).result, await search(downFor(3000), 1).result];
-  const { measurements } = compareNights([nightOf(before)], nightOf(tonight), ['db/generated']);
-  expect(measurements.filter(({ isWorse }) => isWorse).map(({ name }) => name)).toContain(
-    'time without writes (node is killed)',
-  );
+  const worseAfter = (nights: number): string[] =>
+    compareNights(Array(nights).fill(nightOf(before)), nightOf(tonight), ['db/generated'])
+      .measurements.filter(({ isWorse }) => isWorse)
+      .map(({ name }) => name);
+  expect(worseAfter(3)).toContain('time without writes (node is killed)');
+  expect(worseAfter(2)).not.toContain('time without writes (node is killed)');
 });
 
 it('the writes that a restart loses are counted under it', async () => {

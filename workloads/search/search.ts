@@ -3,14 +3,9 @@
  * after each round, so that the run stops at its first violation that is not a known failure.
  */
 
+import { episodeNote } from '#harness/core/search/round';
 import type { Cluster } from '../../harness/core/faults/cluster.ts';
-import {
-  type EpisodeStart,
-  episodeNote,
-  episodesOf,
-  nextEpisodeNote,
-  storedRoundsOf,
-} from '../../harness/core/measure/episodes.ts';
+import { type EpisodeStart, episodesOf, nextEpisodeNote, storedRoundsOf } from '../../harness/core/measure/episodes.ts';
 import { counted } from '../../harness/core/measure/format.ts';
 import { isOk } from '../../harness/core/measure/outcomes.ts';
 import { loadOperations } from '../../harness/core/measure/phases.ts';

@@ -18,7 +18,7 @@ export function histogramOf(times: readonly Nanos[]): Histogram {
   return counts;
 }
 
-export const sizeOf = (histogram: Histogram): number => sum(Object.values(histogram));
+const sizeOf = (histogram: Histogram): number => sum(Object.values(histogram));
 
 /** The nearest-rank percentile, as `percentile` defines it. Undefined if the histogram is empty. */
 export function percentileIn(histogram: Histogram, share: number): Nanos | undefined {

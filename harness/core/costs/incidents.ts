@@ -5,7 +5,7 @@
 
 import type { Fault, Nanos } from '../model/types.ts';
 import { countWhile } from '../util/sorted.ts';
-import { type Outage, type Requests, slowAnswer } from './outages.ts';
+import type { Outage, Requests } from './outages.ts';
 
 export interface Incident {
   /** Earliest first. */
@@ -31,7 +31,7 @@ export function incidentsOf(
     const last = incidents.at(-1);
     const { from, until = endedAt } = fault;
     // A request that was on its way when the fault began shows nothing about the time before.
-    const isInOutage = outages.some((outage) => outage.from < from - slowAnswer && outage.between.to > from);
+    const isInOutage = outages.some((outage) => outage.from < from - proofs.slowAnswer && outage.between.to > from);
     const joined = last !== undefined && (last.recoveredAt > from || isInOutage) ? incidents.pop() : undefined;
     const healedAt = Math.max(until, joined?.healedAt ?? 0);
     incidents.push({

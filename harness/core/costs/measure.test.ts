@@ -69,11 +69,11 @@ const request = (action: string, node: string, calledAt: number, isOk: boolean, 
   completion: isOk ? ({ type: 'ok', output: null } as const) : ({ type: 'fail', error: 'no leader' } as const),
 });
 
-const measure = (history: History, lost: readonly Miss[] = []): Costs =>
+const measure = (history: History, lost: readonly Miss[] = [], clientNodes = nodes, view = {}): Costs =>
   costsOf({
     history,
-    view: { accessOf: ({ action }) => action as 'read' | 'write' },
-    clientNodes: nodes,
+    view: { accessOf: ({ action }) => action as 'read' | 'write', ...view },
+    clientNodes,
     groups: [],
     misses: { lost, stale: [] },
   });
@@ -209,4 +209,51 @@ it('one request that hangs long after the heal is no outage of the other nodes',
   const faults = nodes.map((node) => fault('kill', node, 1, 3));
   const rows = rowsOf(measure(historyOf(1, [...served(0, 1), hanging, ...served(12, 13)], faults)));
   expect(rows['all nodes are killed']?.writes.longest?.value).toBe(2 * second);
+});
+
+it('the only node serves nobody while it is dead, even if nobody asks', () => {
+  const history = historyOf(1, [...served(0, 1), ...served(5, 6)], [fault('power', 'n1', 1, 4)]);
+  expect(rowsOf(measure(history, [], ['n1']))['leader loses power']?.writes.longest?.value).toBe(3 * second);
+  expect(rowsOf(measure(history))['leader loses power']?.writes.longest).toBeUndefined();
+});
+
+it('a service whose writes are always slow has recovered, although one is on its way at the next fault', () => {
+  const slow = (from: number, to: number) =>
+    every(from, to, (at, node) => request('write', node, at, true, 0.7 * second));
+  const waiting = nodes.map((node) => request('write', node, 5.6 * second, false, second));
+  const operations = [...slow(0, 1), ...slow(3, 4), ...waiting, ...slow(8, 9)];
+  const rows = rowsOf(measure(historyOf(1, operations, [fault('reset', 'n2', 2, 2), fault('power', 'n1', 6, 7)])));
+  expect(Object.keys(rows)).toContain('leader loses power');
+});
+
+it('a write is not lost by a fault after which a read has returned a later value', () => {
+  const read = (at: number, output: number | null) => ({
+    ...request('read', 'n1', at * second, true),
+    completion: { type: 'ok' as const, output },
+  });
+  const operations = [...served(0, 1), ...served(2, 3), read(4, 2.5 * second), ...served(7, 8), read(9, null)];
+  const history = historyOf(1, operations, [fault('power', 'n1', 1, 2), fault('wipe', 'n2', 6, 7)]);
+  const [write, last] = [history.operations[0], history.operations.at(-1)] as [Operation, Operation];
+  const losing = Object.entries(rowsOf(measure(history, [{ write, read: last }]))).filter(
+    ([, row]) => row.lostWrites.total,
+  );
+  expect(losing.map(([label]) => label)).toEqual(['follower loses its disk']);
+});
+
+it('routed writes need a failure at one node, and reads of copies at all', () => {
+  const view = { isRouted: true, copyRead: 'read' };
+  const reads = (from: number, to: number, isOk: boolean, only?: string) =>
+    every(from, to, (at, node) => request('read', only ?? node, at, isOk));
+  const outageOfReads = (only?: string) => {
+    const operations = [...reads(0, 1, true), ...reads(1, 4, false, only), ...reads(4, 5, true)];
+    const { rows } = measure(historyOf(1, operations, [fault('kill', 'n2', 1, 4)]), [], nodes, view);
+    return Math.round((rows[0]?.reads.longest?.value ?? 0) / second);
+  };
+  expect([outageOfReads(), outageOfReads('n2')]).toEqual([3, 0]);
+});
+
+it('an outage of a very uncertain length is left out of the median', () => {
+  const history = historyOf(1, [...refused(1, 3), ...served(31, 32)], [fault('kill', 'n1', 1, 30)]);
+  expect(rowsOf(measure(history))['leader is killed']?.writes).toMatchObject({ longest: { at: second } });
+  expect(rowsOf(measure(history))['leader is killed']?.writes.outages).toEqual({});
 });

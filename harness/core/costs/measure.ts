@@ -6,7 +6,7 @@ import { latencyOf } from '../measure/latency.ts';
 import { isAnswered, succeeded } from '../measure/outcomes.ts';
 import { disturbingFaults, type Interval } from '../measure/phases.ts';
 import { hookFault } from '../model/steps.ts';
-import type { Fault, History, Nanos, NodeId } from '../model/types.ts';
+import type { Fault, History, Nanos, NodeId, Operation } from '../model/types.ts';
 import { groupBy } from '../util/groups.ts';
 import { countWhile, lastWhile, maxOf } from '../util/sorted.ts';
 import { causeOf, classOf, leadersIn, nodesHitBy, type Topology } from './causes.ts';
@@ -24,7 +24,15 @@ import {
   type Service,
   type Tally,
 } from './model.ts';
-import { longestSilence, type Outage, outagesIn, type Requests, requestsOf, shortestOutage } from './outages.ts';
+import {
+  longestSilence,
+  type Outage,
+  outagesIn,
+  type Requests,
+  requestsOf,
+  shortestOutage,
+  type Wait,
+} from './outages.ts';
 
 export interface MeasuredRun extends Pick<Topology, 'groups'> {
   readonly history: History;
@@ -34,6 +42,7 @@ export interface MeasuredRun extends Pick<Topology, 'groups'> {
 }
 
 interface Traffic extends Requests {
+  readonly sent: readonly Operation[];
   readonly outages: readonly Outage[];
 }
 
@@ -46,7 +55,8 @@ export function costsOf(run: MeasuredRun): Costs {
   const [writes, reads] = [trafficOf('write', faults, run), trafficOf('read', faults, run)];
   const proofs = writes.served.length > 0 ? writes : reads;
   const incidents = incidentsOf(faults, proofs, [...writes.outages, ...reads.outages], history.endedAt);
-  const lost = culpritsOfLosses(misses.lost, reads.served, incidents);
+  const evidence = { reads: reads.served.filter(({ action }) => action !== view.copyRead), writes: writes.sent };
+  const lost = culpritsOfLosses(misses.lost, evidence, incidents);
   const stale = misses.stale.map((miss) => culpritOfStaleRead(miss, incidents));
   const [ofWrites, ofReads] = [servicesOf(writes, incidents, seed), servicesOf(reads, incidents, seed)];
   const [lostBy, staleBy] = [talliesOf(lost, seed), talliesOf(stale, seed)];
@@ -65,10 +75,16 @@ export function costsOf(run: MeasuredRun): Costs {
 
 function trafficOf(access: Access, faults: readonly Fault[], { history, view, clientNodes }: MeasuredRun): Traffic {
   const { operations, header, endedAt } = history;
+  // Behind a gateway, clients cannot read a node's copy.
+  const sent = operations.filter(
+    (one) => view.accessOf(one) === access && (one.action !== view.copyRead || clientNodes.includes(one.node)),
+  );
+  // An application may rightly refuse most requests, as when an item is sold out.
+  const isServed = isApplication(history) ? isAnswered : succeeded;
   const requests = requestsOf(
-    operations.filter((operation) => view.accessOf(operation) === access),
-    // An application may rightly refuse most requests, as when an item is sold out.
-    isApplication(history) ? isAnswered : succeeded,
+    sent,
+    isServed,
+    sent.length === 0 ? [] : downtimesOf(faults, clientNodes, endedAt),
     endedAt,
   );
   // A fault of all links leaves each node able to serve.
@@ -79,7 +95,19 @@ function trafficOf(access: Access, faults: readonly Fault[], { history, view, cl
   const absences = disabling.flatMap((fault) =>
     nodesHitBy(fault).map((node) => ({ node, from: fault.from, to: fault.until ?? endedAt })),
   );
-  return { ...requests, outages: outagesIn(requests, { nodes: view.isRouted ? [] : clientNodes, absences }) };
+  const nodes = view.isRouted && access === 'write' ? [] : clientNodes;
+  return { ...requests, sent, outages: outagesIn(requests, { nodes, absences }) };
+}
+
+/** These end the process at once, and their heal ends when the node responds again. */
+const instantDeaths = ['kill', 'power'];
+
+/** If only one node serves clients, no request is needed to show that they are not served while it is dead. */
+function downtimesOf(faults: readonly Fault[], [node, ...others]: readonly NodeId[], endedAt: Nanos): Wait[] {
+  if (node === undefined || others.length > 0) return [];
+  return faults
+    .filter(({ nemesis, nodes }) => instantDeaths.includes(nemesis) && nodes.length === 1 && nodes[0] === node)
+    .map(({ from, until = endedAt }) => ({ node, from, to: until }));
 }
 
 function talliesOf(culprits: readonly Culprit[], seed: number): (culprit: Culprit) => Tally {
@@ -103,7 +131,13 @@ function servicesOf(traffic: Traffic, incidents: readonly Incident[], seed: numb
     const latencies = histogramOf((successes.get(culprit) ?? []).map(latencyOf));
     const longest = typeof culprit === 'string' ? undefined : longestIn(culprit, outages.get(culprit) ?? [], traffic);
     if (longest === undefined) return { outages: {}, latencies };
-    return { outages: histogramOf([longest.value]), longest: { ...longest, seed }, latencies };
+    // A length that is known only roughly would pull the median down.
+    const isExact = (longest.margin ?? 0) <= Math.max(longestSilence.time, longestSilence.share * longest.value);
+    return {
+      outages: histogramOf(isExact || longest.value === 0 ? [longest.value] : []),
+      longest: { ...longest, seed },
+      latencies,
+    };
   };
 }
 

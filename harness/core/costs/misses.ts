@@ -50,16 +50,25 @@ export function culpritOfStaleRead({ write, read }: Miss, incidents: readonly In
   return last === undefined || write.calledAt > last.recoveredAt ? 'none' : last;
 }
 
-/** @param reads the successful ones */
+/**
+ * @param reads the successful ones
+ * @param writes all of them
+ */
 export function culpritsOfLosses(
   lost: readonly Miss[],
-  reads: readonly Operation[],
+  { reads, writes }: Readonly<Record<'reads' | 'writes', readonly Operation[]>>,
   incidents: readonly Incident[],
 ): Culprit[] {
-  const byKey = groupBy(lost.length === 0 ? [] : reads, ({ key }) => key);
+  if (lost.length === 0) return [];
+  const byKey = groupBy(reads, ({ key }) => key);
+  const writesByKey = groupBy(writes, ({ key }) => key);
+  const origins = new Map(reads.map((read) => [read, originOf(read, writesByKey.get(read.key) ?? [])]));
+  // A write that a later one has replaced was not lost at that time.
+  const keeps = (read: Operation, write: Operation): boolean =>
+    shows(read, write) || (origins.get(read)?.index ?? -1) > write.index;
   return lost.map(({ write, read }) => {
     const later = (byKey.get(write.key) ?? []).filter(({ index }) => index > write.index && index <= read.index);
-    const lastSeen = later.findLast((one) => shows(one, write));
+    const lastSeen = later.findLast((one) => keeps(one, write));
     const since = (lastSeen ?? write).calledAt;
     const [first, second] = incidents.filter(({ from, recoveredAt }) => recoveredAt >= since && from <= endOf(read));
     // A service that takes writes again may still lose them, as when a former primary has not yet been demoted.
@@ -72,6 +81,12 @@ export function culpritsOfLosses(
 }
 
 const endOf = ({ calledAt, returnedAt = calledAt }: Operation): Nanos => returnedAt;
+
+/** The write whose value a read of a register has returned. */
+function originOf(read: Operation, writes: readonly Operation[]): Operation | undefined {
+  if (Array.isArray(read.completion.output)) return undefined;
+  return writes.findLast((write) => write.calledAt <= endOf(read) && shows(read, write));
+}
 
 function shows({ completion: { output = null } }: Operation, { action, input }: Operation): boolean {
   const value = action === 'cas' && Array.isArray(input) ? input[1] : input;

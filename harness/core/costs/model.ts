@@ -73,8 +73,10 @@ export interface CostView {
   accessOf(operation: Operation): Access | undefined;
   /** Only for a primary: when which node became it. Default: the samples of the nodes say which leads. */
   primariesIn?(history: History): readonly { readonly at: Nanos; readonly node: NodeId }[];
-  /** Each request goes to the one node that should serve it, so its failure shows an outage. Default: all nodes must fail. */
+  /** Each write goes to the one node that should serve it, so its failure shows an outage. Default: all nodes must fail. */
   readonly isRouted?: boolean;
+  /** The action that reads one node's own copy. That may lag, so it says nothing about when a write was lost. */
+  readonly copyRead?: string;
   /** The hooks that only end an outage, such as a promotion. They belong to the fault. Default: none. */
   readonly remedies?: readonly string[];
 }

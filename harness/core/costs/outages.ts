@@ -4,6 +4,7 @@
  */
 
 import { maxBy } from 'es-toolkit';
+import { latencyOf, percentile } from '../measure/latency.ts';
 import type { Interval } from '../measure/phases.ts';
 import type { Nanos, NodeId, Operation } from '../model/types.ts';
 import { groupBy } from '../util/groups.ts';
@@ -16,9 +17,11 @@ export interface Requests {
   readonly returns: readonly Nanos[];
   /** From their call to their failure. A slow success is among them too. */
   readonly unserved: readonly Wait[];
+  /** A success that took this long has waited for the service. */
+  readonly slowAnswer: Nanos;
 }
 
-interface Wait extends Interval {
+export interface Wait extends Interval {
   readonly node: NodeId;
 }
 
@@ -28,28 +31,30 @@ export interface Outage extends Interval {
   readonly between: Interval;
 }
 
-/** A success that took this long has waited for the service. */
-export const slowAnswer: Nanos = 250e6;
+/** An answer is slow if it exceeds both this time and this multiple of the median latency. */
+const slow = { time: 250e6, factor: 3 };
 /** A shorter time without a success is no outage. */
 export const shortestOutage: Nanos = 100e6;
 /** An outage is not taken to go on through a silence that is longer than both of these. */
 export const longestSilence = { time: 1e9, share: 0.25 };
 
+/** @param downtimes count as requests that failed */
 export function requestsOf(
   operations: readonly Operation[],
   isServed: (operation: Operation) => boolean,
+  downtimes: readonly Wait[],
   endedAt: Nanos,
 ): Requests {
-  const served: Operation[] = [];
-  const unserved: Wait[] = [];
-  for (const operation of operations) {
+  const served = operations.filter((operation) => operation.returnedAt !== undefined && isServed(operation));
+  const slowAnswer = Math.max(slow.time, slow.factor * (percentile(served.map(latencyOf), 0.5) ?? 0));
+  const waits = operations.flatMap((operation) => {
     const { node, calledAt: from, returnedAt } = operation;
     const wait = { node, from, to: returnedAt ?? endedAt };
     const hasFailed = returnedAt !== undefined && !isServed(operation);
-    if (returnedAt !== undefined && !hasFailed) served.push(operation);
-    if (hasFailed || wait.to - from >= slowAnswer) unserved.push(wait);
-  }
-  return { served, returns: ascending(served.map(({ returnedAt = 0 }) => returnedAt)), unserved };
+    return hasFailed || wait.to - from >= slowAnswer ? wait : [];
+  });
+  const unserved = [...waits, ...downtimes].sort((a, b) => a.from - b.from);
+  return { served, returns: ascending(served.map(({ returnedAt = 0 }) => returnedAt)), unserved, slowAnswer };
 }
 
 /** The nodes that must each have failed, unless a fault had taken them away at the time. */

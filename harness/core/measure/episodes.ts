@@ -5,13 +5,10 @@ import type { History, KnownViolation, Nanos, NodeEvent } from '../model/types.t
 import type { Anomaly, Verdict } from '../model/verdict.ts';
 import { type PlayedRound, suspectTimeOf } from '../search/lead-up.ts';
 import { reproductionOf } from '../search/reproduction.ts';
-import type { Round } from '../search/round.ts';
+import { episodeNote, type Round } from '../search/round.ts';
 import { mostRelevant } from '../test/known.ts';
 import type { LogLine } from '../trace/trace.ts';
 import { faultStartText } from './fault-times.ts';
-
-/** The note that begins an episode, which lasts until the next. Data: an `EpisodeStart`. */
-export const episodeNote = 'episode';
 
 export type EpisodeStart = {
   /** Counted from 1. With the seed, it decides the kind of round, the faults and the hooks. */

@@ -1,5 +1,6 @@
 /** Decides, for all reporters, which failures are new, still failing, intermittent or fixed, and which measurements got worse. */
 
+import { longestSilence } from '../costs/outages.ts';
 import { stepsOfPoint } from '../model/flow-step.ts';
 import { defined } from '../util/defined.ts';
 import { groupsOf } from '../util/groups.ts';
@@ -21,7 +22,9 @@ import { errorName, failureKey } from './night.ts';
 const slowerFactor = 1.2;
 /** … and by more than a brief stall explains, in nanoseconds. */
 const timeNoise = 100e6;
-/** A count follows the load that the seed draws, so it needs a larger factor, … */
+/** An outage of 0 stands for any that hid between two requests, and those are at most this far apart. */
+const outageNoise = longestSilence.time;
+/** A count follows the load that the seed draws, and an outage the faults, so they need a larger factor, … */
 const higherFactor = 2;
 /** … and this many nights that show its range. */
 const nightsForCounts = 3;
@@ -157,8 +160,10 @@ function startOfCreep(tonight: WorstValue, earlier: readonly number[]): number |
   return latest.every((value) => isWorse({ ...tonight, value }, oldest)) ? Math.max(...oldest) : undefined;
 }
 
-function isWorse({ value, unit }: WorstValue, recent: readonly number[]): boolean {
+function isWorse({ value, unit, isCost }: WorstValue, recent: readonly number[]): boolean {
   const highest = Math.max(0, ...recent);
+  if (unit === 'time' && isCost)
+    return recent.length >= nightsForCounts && value > higherFactor * highest + outageNoise;
   if (unit === 'time') return recent.length > 0 && value > Math.max(slowerFactor * highest, highest + timeNoise);
   return recent.length >= nightsForCounts && value > higherFactor * Math.max(1, highest);
 }

@@ -88,3 +88,10 @@ test.each([
   const { aftermath } = leadUpOf(historyOf({ operations, faults: [kill] }), played, stale);
   expect(aftermath).toEqual([expect.stringContaining(opening)]);
 });
+
+test('hooks in the background are told in their own round', () => {
+  const events = [note('?', 'episode', { number: 3 }, 200), note('?', 'episode', { number: 4 }, 300)];
+  const [history, ...rest] = lossAt(350, [hook('compact', 'n1', 220), hook('compact', 'n1', 320)]);
+  const { rounds } = leadUpOf({ ...history, events }, ...rest);
+  expect(rounds.map(({ steps }) => steps.map(({ at }) => at / 1e6))).toEqual([[220], [320]]);
+});

@@ -99,6 +99,9 @@ export type StepNote = {
   readonly hook?: string;
 };
 
+/** The note that begins an episode, which lasts until the next. Data: an `EpisodeStart`. */
+export const episodeNote = 'episode';
+
 /** The note that a node has started from another release. Data: a `ReleaseNote`. */
 export const releaseNote = 'release';
 

@@ -4,7 +4,7 @@ import { milliseconds } from '../model/define.ts';
 import { hookFault } from '../model/steps.ts';
 import type { Fault, History, Nanos, NodeEvent } from '../model/types.ts';
 import { groupsOf } from '../util/groups.ts';
-import { type StepNote, stepNote } from './round.ts';
+import { episodeNote, type StepNote, stepNote } from './round.ts';
 
 export interface ToldStep {
   /** Counted from 1. */
@@ -18,12 +18,15 @@ const hooksOfMembers = ['leave', 'addLearner', 'join'];
 /** On containers, a step calls its hook this soon after its sentence. */
 const callDelay = milliseconds(5);
 
-/** The hooks that were called in the background between two steps count as a step too, since a failure may need them. */
+/** The hooks that were called in the background between two steps of a round count as a step too, since a failure may need them. */
 export function toldSteps(history: History): ToldStep[] {
   const notes = history.events.filter(({ kind, name }) => kind === 'note' && name === stepNote);
   const written = notes.map(({ at, data }) => ({ at: (data as StepNote).at ?? at, text: (data as StepNote).text }));
   const inBackground = injectedFaults(history).filter((fault) => isHookInBackground(fault, notes));
-  const stretches = groupsOf(inBackground, ({ from }) => String(notes.findLastIndex(({ at }) => at <= from)));
+  const borders = history.events.filter(
+    ({ kind, name }) => kind === 'note' && [stepNote, episodeNote].includes(name ?? ''),
+  );
+  const stretches = groupsOf(inBackground, ({ from }) => String(borders.findLastIndex(({ at }) => at <= from)));
   const ofHooks = stretches.map((calls) => ({ at: calls[0].from, text: describeCalls(calls) }));
   return [...written, ...ofHooks].sort((a, b) => a.at - b.at).map((step, index) => ({ number: index + 1, ...step }));
 }

@@ -68,7 +68,8 @@ export const definition: ContractDefinition<Promises> = {
   validate,
   model,
   costs: {
-    probes: ['isPrimary', 'readCopy', 'writeElsewhere'],
+    probes: ['isPrimary', 'writeElsewhere'],
+    copyRead: 'readCopy',
     remedies: ['promote', 'rejoin'],
     isRouted: true,
     primariesIn: (history) => firstClaimsOf(history).map(({ calledAt, node }) => ({ at: calledAt, node })),

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { type Draft, fault, historyOf, note, ok } from '#checkers/lib/history.fixture';
-import { episodeNote, roundNote, roundsBefore } from '#harness/core/measure/episodes';
+import { roundNote, roundsBefore } from '#harness/core/measure/episodes';
 import { seconds } from '#harness/core/model/define';
 import type { Json, KnownViolation } from '#harness/core/model/types';
+import { episodeNote } from '#harness/core/search/round';
 import { model } from '../../consensus/model.ts';
 import { answerAt, givenOf, writeAt } from './rows.fixture.ts';
 

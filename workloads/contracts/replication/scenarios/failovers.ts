@@ -76,9 +76,10 @@ const deathOfPrimary = (behind: 'first' | 'last', names: Omit<ScenarioDefinition
       cuts.push(...(await Promise.all(replicas.slice(1).map(cutFrom))));
       await set.sleep(milliseconds(200));
       const killed = await set.inject('kill', { target: primary });
-      void stopOld();
       await promote(set, behind === 'first' ? replicas : replicas.toReversed());
       const successor = await set.primary(replicas);
+      // The writes that have failed until now show the outage.
+      void stopOld();
       const stopNew = set.keepWriting(successor);
       await untilWritable(set, successor, killed.since);
       await Promise.all([stopOld(), stopNew()]);
