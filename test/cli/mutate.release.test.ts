@@ -92,8 +92,11 @@ it('reports detected, timed-out, surviving and equivalent mutants', async () => 
   expect(changes('survived')).toEqual(
     expect.arrayContaining(['for (let rest = input; rest > 1; rest /= 10) digits++;']),
   );
-  // Requests never overlap, so the `busy` guard is never needed.
-  expect(changes('survived', 'unknown').filter((change) => !change.includes('digits'))).toEqual(['if (false) return;']);
+  // Requests never overlap, so neither the `busy` guard nor the call that sets it is needed.
+  expect(changes('survived', 'unknown').filter((change) => !change.includes('digits'))).toEqual([
+    'if (false) return;',
+    ';',
+  ]);
   expect(changes('equal')).toEqual(['seen = false;']);
 });
 

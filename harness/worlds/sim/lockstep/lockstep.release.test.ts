@@ -65,6 +65,7 @@ describe.skipIf(lacksServers('the servers in lockstep'))('the servers in lockste
       bundle: true,
       platform: 'node',
       format: 'esm',
+      banner: { js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);" },
     });
     cpSync(here('./native'), join(root, 'native'), { recursive: true });
     cpSync(here('../native/include'), join(root, 'include'), { recursive: true });
