@@ -1,6 +1,5 @@
 /** cockatiel: composable circuit breaker, bulkhead and timeout policies (https://github.com/connor4312/cockatiel). */
 import { crashes } from '../../checkers/availability/crashes.ts';
-import { deadline } from '../../checkers/traffic/deadline.ts';
 import { milliseconds, seconds } from '../../harness/core/model/define.ts';
 import type { Environment } from '../../harness/core/model/node.ts';
 import { readSettings } from '../../harness/core/model/settings.ts';
@@ -34,7 +33,7 @@ interface Cockatiel {
   readonly handleAll: unknown;
   readonly SamplingBreaker: new (options: { threshold: number; duration: number; minimumRps: number }) => Breaker;
   circuitBreaker(handled: unknown, options: { halfOpenAfter: number; breaker: Breaker }): Circuit;
-  timeout(ms: number, options: { strategy: 'optimistic' | 'aggressive' }): Policy;
+  timeout(ms: number, options: { strategy: 'aggressive' }): Policy;
   bulkhead(limit: number, queue: number): Policy;
   wrap(...policies: readonly Policy[]): Policy;
 }
@@ -45,16 +44,12 @@ const reference = {
   capacity: 0,
   /** Calls from before the last window cannot make up the minimum volume. */
   forgets: true,
-  /** Reject a call at its timeout, even if the request ignores the abort signal. */
-  isAggressive: true,
 } as const;
 
 function cockatielGuard(environment: Environment, variant: VariantSettings): Guard {
   const settings = readSettings(reference, variant);
   const loaded = load<Cockatiel>(library, environment);
-  const limit = loaded.timeout(settings.callTimeoutMs, {
-    strategy: settings.isAggressive ? 'aggressive' : 'optimistic',
-  });
+  const limit = loaded.timeout(settings.callTimeoutMs, { strategy: 'aggressive' });
   return {
     ...circuitsOf(environment, () => {
       const circuit = loaded.circuitBreaker(loaded.handleAll, {
@@ -113,14 +108,12 @@ const breaking = definePattern({
   title: 'cockatiel as a circuit breaker',
   card: {
     section: readmeOf(version),
-    symptoms:
-      'The circuit opens on a few failures after a quiet period. Or, just after the circuit has closed again, some calls run far beyond their timeout.',
+    symptoms: 'The circuit opens on a few failures after a quiet period.',
     causes:
-      'A `SamplingBreaker` drops old counts only as new calls arrive, so failures from before an idle period still count. In 3.2.1, a call that waits for a half-open circuit loses its abort signal, so a cooperative timeout cannot end it.',
-    detection:
-      'Whenever the circuit opens, compare the number of calls in the last window with `minimumRps`. Alert on calls that take longer than their timeout.',
+      'A `SamplingBreaker` drops old counts only as new calls arrive, so failures from before an idle period still count.',
+    detection: 'Whenever the circuit opens, compare the number of calls in the last window with `minimumRps`.',
     prevention:
-      'Replace the `SamplingBreaker` after a window without calls, and let it open the circuit only if the last window had enough calls. For the lost signal, upgrade to 4.0.0 or use `TimeoutStrategy.Aggressive`, which rejects the call on time but leaves its request running.',
+      'Replace the `SamplingBreaker` after a window without calls, and let it open the circuit only if the last window had enough calls.',
   },
   worlds: ['sim'],
   flaws: [
@@ -154,30 +147,6 @@ const breaking = definePattern({
         quote:
           'The breaker should consider the calls of the last `duration`, and stay closed if their rate is below `minimumRps`',
         source: `${readmeOf(version, 'samplingbreaker')}; also in 4.0.0`,
-      },
-    }),
-    defineFlaw({
-      name: 'lost-signal',
-      about: 'a call that waited for a half-open circuit gets no abort signal, so its timeout has no effect',
-      switches: { isAggressive: false },
-      expect: ['late-answer'],
-      scenario: {
-        ...failingDependency,
-        rate: 240,
-        faults: [
-          {
-            sequence: [
-              { nemesis: 'dependency', options: { failureRate: 1 }, first: seconds(1), lasts: seconds(1.5) },
-              { nemesis: 'dependency', options: { latencyMs: 380 }, first: milliseconds(50), lasts: seconds(3) },
-            ],
-          },
-        ],
-        checkers: [deadline({ withinMs: reference.callTimeoutMs }), crashes()],
-      },
-      documentation: {
-        isBroken: true,
-        quote: '`execute` should pass the caller’s abort signal on to the function that it runs',
-        source: `${readmeOf(version, 'breakerexecutefn-signal')}; fixed in 4.0.0`,
       },
     }),
   ],

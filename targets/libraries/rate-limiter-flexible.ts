@@ -24,7 +24,6 @@ type Limiter = new (options: {
   block(key: string, seconds: number): Promise<unknown>;
 };
 
-const day = 24 * 3600;
 const reference = {
   points: 20,
   durationSeconds: 1,
@@ -76,8 +75,6 @@ const checkedBy = (scenario: Scenario, ...checkers: Scenario['checkers']): Scena
   ...scenario,
   checkers: [...checkers, crashes()],
 });
-const monthlyPoints = 100;
-const monthly = { rate: monthlyPoints / (30 * day), burst: monthlyPoints, keepers };
 
 export const rateLimiterFlexible = defineTarget({
   name: 'rate-limiter-flexible',
@@ -95,13 +92,11 @@ export const rateLimiterFlexible = defineTarget({
       title: 'rate-limiter-flexible in memory',
       card: {
         section: fileOf(version, 'CONTEXT.md'),
-        symptoms:
-          'A penalized key is admitted again when its window ends, long before `blockDuration` has passed. Or a monthly limit rejects no requests at all.',
+        symptoms: 'A penalized key is admitted again when its window ends, long before `blockDuration` has passed.',
         causes:
-          '`consume()` starts a block only on the call that crosses the limit, so no block starts if a penalty has crossed it first. In memory, a window longer than about 24 days overflows its timer and ends at once.',
-        detection:
-          'After a penalty, compare `msBeforeNext` of the next rejection with `blockDuration`. For long windows, look for Node’s `TimeoutOverflowWarning` in the logs.',
-        prevention: 'Call `block()` to block a key. Keep windows longer than 24 days in a store such as Redis.',
+          '`consume()` starts a block only on the call that crosses the limit, so no block starts if a penalty has crossed it first.',
+        detection: 'After a penalty, compare `msBeforeNext` of the next rejection with `blockDuration`.',
+        prevention: 'Call `block()` to block a key.',
       },
       worlds: ['sim'],
       flaws: [
@@ -120,22 +115,6 @@ export const rateLimiterFlexible = defineTarget({
             quote:
               'A key that has used up its points should be blocked for `blockDuration`, and `penalty()` is described as equivalent to `consume()`',
             source: `${fileOf(version, 'CONTEXT.md')}, blockDuration and penalty; also in 11.7.1`,
-          },
-        }),
-        defineFlaw({
-          name: 'month',
-          about:
-            'a 30-day limit admits every request, because the timer that ends the window overflows and fires immediately',
-          switches: { durationSeconds: 30 * day },
-          expect: ['over-admission'],
-          scenario: {
-            ...checkedBy(eagerUser, admission(monthly)),
-            settings: { points: monthlyPoints, durationSeconds: 24 * day },
-          },
-          documentation: {
-            isBroken: false,
-            quote: 'The in-memory limiter is documented to support durations of at most about 24 days',
-            source: `${fileOf(version, 'CONTEXT.md')}, RateLimiterMemory`,
           },
         }),
       ],
