@@ -1,6 +1,6 @@
 /** The budget of `--search`: trials on successive seeds until the time is over. It keeps their totals, the trials that did not pass, and those with a worst value. */
 
-import { anomaliesTitle, counted, formatCount, formatDuration } from '../../core/measure/format.ts';
+import { anomaliesTitle, counted, formatCount, formatDuration, formatLongDuration } from '../../core/measure/format.ts';
 import { defaultLeastSuccess } from '../../core/measure/serving.ts';
 import {
   type DistinctFailure,
@@ -243,7 +243,9 @@ function sampleOf({ trials, coverage }: TrialTotals, milliseconds: number, funct
 function progressOf({ trials, failed, coverage }: TrialTotals, timeLeft: Nanos): string[] {
   const leaderChanges = coverage.counts.seen?.leaderChanges;
   return [
-    ...(Number.isFinite(timeLeft) ? [timeLeft > 0 ? `${formatDuration(timeLeft)} left` : 'ending'] : []),
+    ...(Number.isFinite(timeLeft)
+      ? [timeLeft > 0 ? `${formatLongDuration(Math.ceil(timeLeft / 1e9) * 1e9)} left` : 'ending']
+      : []),
     counted(trials, 'trial'),
     ...(leaderChanges === undefined ? [] : [counted(leaderChanges, 'leader change')]),
     `${formatCount(failed)} failed`,
