@@ -21,11 +21,12 @@ const wrongData = /^(lost-write|stale-read|nonlinearizable|diverged-replicas)$/;
 const outage = /^(unavailable|no-recovery)$/;
 const builtLibraries = new Map<string, string>();
 
-/** The slowest come first, so that the workers end together. Each budget is at least six times the trials that were measured. */
+/** The slowest come first, so that the workers end together. Each budget was set to at least six times the trials that its bug then took. */
 export const regressions: readonly Regression[] = [
   published('etcd-future-watch', 'a watch, and an absence with many writes', 300),
   { ...published('etcd-stalled-leader-leases', 'a disk that hangs', 150), scenario: 'failover' },
-  planted('etcd', 'etcd-03', 'a power cut that tears a write', 4000, wrongData),
+  // A member that has lost entries panics if its leader knows that it had them.
+  planted('etcd', 'etcd-03', 'a power cut that tears a write', 4000, new RegExp(`${wrongData.source}|^node-crashed$`)),
   planted('hashicorp', 'truncate-always', 'stalled connections', 3000, wrongData),
   published('etcd-learner-upgrade', 'a new member, and an upgrade', 400),
   published('etcd-paused-read', 'a pause, with delayed messages', 600),
