@@ -2,11 +2,17 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { type ReplicationOptions, replication } from '../../api/index.ts';
 import { adapter, client } from '../../bench/contracts/adapters/replication.ts';
 import { detect, flawsOf } from '../../bench/contracts/detect.ts';
+import { serve } from '../../bench/contracts/serve.ts';
 import { fault, historyOf, info, names, ok } from '../../checkers/lib/history.fixture.ts';
 import { seconds } from '../../harness/core/model/define.ts';
 import type { NodeFactory } from '../../harness/core/model/node.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import type { Json, JsonObject } from '../../harness/core/model/types.ts';
+import { itemAt } from '../../harness/core/util/asserted.ts';
+import { runOnce } from '../../harness/run/run.ts';
+import { runConfigOf } from '../../harness/run/run-config.ts';
+import { combine } from '../../targets/built-ins.ts';
+import { testsOf } from '../../targets/catalogue/tests.ts';
 import { replication as reference } from '../../targets/mechanisms/replication/patterns.ts';
 import { replicationNode } from '../../targets/mechanisms/replication/replication.ts';
 import { othersServe } from '../../workloads/contracts/replication/model.ts';
@@ -115,6 +121,20 @@ const withGateway: NodeFactory = (environment, settings) => {
     },
   };
 };
+
+it('clients keep writing during a failover, so that its outage shows', async () => {
+  const target = serve(reference, adapter, adapter.service(reference.reference, false));
+  const tests = target.patterns.flatMap((pattern) => testsOf(pattern).map((test) => ({ target, pattern, test })));
+  const named = itemAt(
+    tests.filter(({ test }) => test.name === 'primary-dies'),
+    0,
+  );
+  const config = { ...runConfigOf(named, 'sim', {}), settings: reference.reference, seed: 1 };
+  const { faults, operations } = (await runOnce({ ...config, registries: combine([target]) })).history;
+  const killedAt = faults.find(({ nemesis }) => nemesis === 'kill')?.from ?? Number.NaN;
+  const writes = operations.filter(({ action, calledAt }) => action === 'write' && calledAt > killedAt);
+  expect(writes.findIndex(({ completion }) => completion.type === 'ok')).toBeGreaterThan(2);
+});
 
 describe('behind a gateway', () => {
   afterEach(() => void vi.restoreAllMocks());
