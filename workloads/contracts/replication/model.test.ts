@@ -97,6 +97,21 @@ describe('a primary that loses the writes of 2 s', () => {
     expect(check({ ...partsWith('n2'), events: ended }, brief)).toEqual(['lost-write']);
   });
 
+  it.each([
+    [true, []],
+    [false, ['lost-write']],
+  ])('may be at a primary that was replaced long before, if that still claims its role: %s', (claims, expected) => {
+    const operations = [
+      ...rolesAt(0, 'n1'),
+      answerAt(100, 'isPrimary', true, 'n2'),
+      answerAt(200, 'isPrimary', claims, 'n1'),
+      writeAt(60_000, 1, 'n1'),
+      answerAt(70_000, 'read', null, 'n2'),
+    ];
+    const faults = [fault('kill', threeNodes, 60_010, 61_000)];
+    expect(check({ operations, faults }, { ...slow, survives: 'kill' })).toEqual(expected);
+  });
+
   it('breaks `survives` unless a replica took over', () => {
     expect(check(partsWith('n1'), slow)).toEqual([]);
     expect(check(partsWith('n1'), { ...slow, survives: 'kill' })).toEqual(['lost-write']);

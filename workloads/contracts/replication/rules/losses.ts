@@ -101,6 +101,11 @@ function safetyIn(
   const all = faultsAndHooksOf(history);
   const ofPrimaries = faultsOfPrimaries(history);
   const backoff = backoffOf(history);
+  const roles = successesOf(history, 'isPrimary');
+  /** A replica has taken over from that node, however long ago, and the node does not know it. */
+  const isAtFormerPrimary = ({ node, calledAt }: Operation): boolean =>
+    primaryAt(claims, calledAt) !== node &&
+    roles.findLast((role) => role.node === node && role.calledAt <= calledAt)?.completion.output === true;
   return (write, by) => {
     if (maxLoss === 0) return '`maxLoss`: the promise allows none';
     // Replicas may still be behind from a fault that has ended.
@@ -111,7 +116,7 @@ function safetyIn(
     const seenBy = all.find((fault) => !isHook(fault) && fault.from > by)?.from ?? Number.POSITIVE_INFINITY;
     const takeovers = calledIn(claims.slice(1), { from: exposed.from, to: seenBy });
     if (claims.length > 0 && takeovers.length === 0 && failures.length === 0) return 'the primary never failed';
-    if (claims.length > 0 && takeovers.length === 0 && survives !== undefined)
+    if (claims.length > 0 && takeovers.length === 0 && survives !== undefined && !isAtFormerPrimary(write))
       return `no replica took over, and \`survives\` is '${survives}'`;
     // A switchover that had to be repeated may have ended in a failover.
     const switchovers = faults.filter(({ options }) => options.action === 'switchover');
