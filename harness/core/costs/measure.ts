@@ -25,7 +25,7 @@ import {
   type Tally,
 } from './model.ts';
 import {
-  longestSilence,
+  longestSilenceIn,
   type Outage,
   outagesIn,
   type Requests,
@@ -132,7 +132,7 @@ function servicesOf(traffic: Traffic, incidents: readonly Incident[], seed: numb
     const longest = typeof culprit === 'string' ? undefined : longestIn(culprit, outages.get(culprit) ?? [], traffic);
     if (longest === undefined) return { outages: {}, latencies };
     // A length that is known only roughly would pull the median down.
-    const isExact = (longest.margin ?? 0) <= Math.max(longestSilence.time, longestSilence.share * longest.value);
+    const isExact = (longest.margin ?? 0) <= longestSilenceIn(longest.value);
     return {
       outages: histogramOf(isExact || longest.value === 0 ? [longest.value] : []),
       longest: { ...longest, seed },
@@ -161,6 +161,6 @@ function longestIn(
   );
   const ends = [...during, returns[countWhile(returns, (time) => time <= healedAt)] ?? Number.POSITIVE_INFINITY];
   const margin = maxOf(ends.map((time, position) => time - (ends[position - 1] ?? at)));
-  const isSeen = margin <= Math.max(longestSilence.time, longestSilence.share * (healedAt - at));
+  const isSeen = margin <= longestSilenceIn(healedAt - at);
   return isSeen ? { value: 0, at, margin } : undefined;
 }

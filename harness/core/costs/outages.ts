@@ -35,8 +35,8 @@ export interface Outage extends Interval {
 const slow = { time: 250e6, factor: 3 };
 /** A shorter time without a success is no outage. */
 export const shortestOutage: Nanos = 100e6;
-/** An outage is not taken to go on through a silence that is longer than both of these. */
-export const longestSilence = { time: 1e9, share: 0.25 };
+/** A longer time without requests leaves too much of an interval of this length unknown. */
+export const longestSilenceIn = (length: Nanos): Nanos => Math.max(1e9, length / 4);
 
 /** @param downtimes count as requests that failed */
 export function requestsOf(
@@ -103,7 +103,7 @@ function stretchesOf(waits: readonly Wait[]): (readonly Wait[])[] {
     if (wait.from - coveredUntil > longest.length) longest = { length: wait.from - coveredUntil, position };
     coveredUntil = Math.max(coveredUntil, wait.to);
   }
-  if (longest.length <= Math.max(longestSilence.time, longestSilence.share * (to - from))) return [waits];
+  if (longest.length <= longestSilenceIn(to - from)) return [waits];
   return [waits.slice(0, longest.position), waits.slice(longest.position)].flatMap(stretchesOf);
 }
 

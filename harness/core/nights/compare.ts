@@ -1,6 +1,6 @@
 /** Decides, for all reporters, which failures are new, still failing, intermittent or fixed, and which measurements got worse. */
 
-import { longestSilence } from '../costs/outages.ts';
+import { longestSilenceIn } from '../costs/outages.ts';
 import { stepsOfPoint } from '../model/flow-step.ts';
 import { defined } from '../util/defined.ts';
 import { groupsOf } from '../util/groups.ts';
@@ -23,7 +23,7 @@ const slowerFactor = 1.2;
 /** … and by more than a brief stall explains, in nanoseconds. */
 const timeNoise = 100e6;
 /** An outage of 0 stands for any that hid between two requests, and those are at most this far apart. */
-const outageNoise = longestSilence.time;
+const outageNoise = longestSilenceIn(0);
 /** A count follows the load that the seed draws, and an outage the faults, so they need a larger factor, … */
 const higherFactor = 2;
 /** … and this many nights that show its range. */
