@@ -1,4 +1,4 @@
-/** The simulator relies on internals of Node.js, so its tests run on the newest release of each supported version. */
+/** The simulator relies on internals of Node.js, so its tests run on the newest release of the supported version. */
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,7 +10,9 @@ import { expect, it, onTestFinished } from 'vitest';
 const run = promisify(execFile);
 const repository = fileURLToPath(new URL('../../../../..', import.meta.url));
 
-it.each([26])('simulated processes pass their tests on Node.js %i', async (major) => {
+const major = 26;
+
+it(`simulated processes pass their tests on Node.js ${major}`, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'pitchpole-node-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   // The package `node` installs this one by a script. Naming it directly needs no script.

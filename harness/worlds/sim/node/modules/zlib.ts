@@ -23,17 +23,16 @@ const creators = [
   'createBrotliDecompress',
   'createZstdCompress',
   'createZstdDecompress',
-];
+] as const;
 
 let prototypes: NativeHandle[] | undefined;
 
 function findPrototypes(): NativeHandle[] {
-  return creators.flatMap((name) => {
-    const stream = (Reflect.get(zlib, name) as (() => zlib.Gunzip) | undefined)?.();
-    if (stream === undefined) return [];
+  return creators.map((name) => {
+    const stream = zlib[name]();
     const prototype = Object.getPrototypeOf(Reflect.get(stream, '_handle')) as NativeHandle;
     stream.close();
-    return [prototype];
+    return prototype;
   });
 }
 
