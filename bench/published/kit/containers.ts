@@ -1,4 +1,5 @@
 /** What the configs of the cases share. `install.ts` puts the service into `../app`. */
+import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { type Config, defineConfig, type SystemContainer, type Target } from 'pitchpole';
 
@@ -64,6 +65,9 @@ export function scripted(
 
 /** A command in the image of a case of the kind `deb`. The packages' install scripts may not have run. */
 export const debian = (...command: string[]): SystemContainer => ({ ...app, image: process.env.IMAGE ?? '', command });
+
+/** A package of `CLIENT` that this repository does not have. */
+export const driver = <Module>(name: string): Module => createRequire(import.meta.url)(name);
 
 /** Whether this is the run that must pass, for a case in which a setting avoids the bug. */
 export const isControl = process.env.RELEASE === 'fixed';

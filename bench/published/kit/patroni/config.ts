@@ -1,30 +1,15 @@
 // PostgreSQL under Patroni in its strict synchronous mode, with three members of etcd that also get faults.
 import { defineService, sqlTransactions } from 'pitchpole';
-import { only, scripted } from '../containers.ts';
-
-const databases = ['n1', 'n2', 'n3'];
-const etcd = ['e1', 'e2', 'e3'];
+import { only } from '../containers.ts';
+import { container, databases, etcd } from './nodes.ts';
 
 export default only(
   defineService({
     name: 'service',
-    nodes: [...databases, ...etcd],
+    nodes: [...databases, ...etcd.nodes],
     clientNodes: databases,
-    groups: {
-      db: { nodes: databases },
-      etcd: {
-        nodes: etcd,
-        electionTimeout: '1250ms',
-        inspect: 'POST /v3/maintenance/status',
-        leads: (state) => Object(state.header).member_id === state.leader,
-      },
-    },
-    container: (node) => ({
-      ...(etcd.includes(node)
-        ? scripted('start.sh', 'beside', node, 2379)
-        : { ...scripted('start.sh', 'beside', node, 5432, 8008), after: etcd }),
-      image: 'python:3.11-slim',
-    }),
+    groups: { db: { nodes: databases }, etcd },
+    container: container({ synchronous_mode: true, synchronous_mode_strict: true }),
     inspect: async (_, node) => (await fetch(`http://${node}:8008/patroni`)).json(),
     leads: (state) => state.role === 'master' || state.role === 'primary',
     survives: 'power-loss',

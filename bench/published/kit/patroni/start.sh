@@ -18,8 +18,7 @@ bootstrap:
     ttl: 20
     loop_wait: 2
     retry_timeout: 6
-    synchronous_mode: true
-    synchronous_mode_strict: true
+    $SETTINGS
     postgresql:
       use_pg_rewind: true
       remove_data_directory_on_rewind_failure: true
