@@ -89,13 +89,30 @@ const rollingRestarts: RoundKind = {
   },
 };
 
-/** A node misses some work, and what the others do afterwards: maintenance, or a restart. Often nothing is written after that, and sometimes it returns as the leader is lost. */
+/** The same with few writes and no hooks in the background, because a snapshot would replace the files that the nodes are to start from. */
+export const restartsAfterPowerCuts: RoundKind = {
+  ...rollingRestarts,
+  name: 'restarts after a power cut',
+  rates: [0.1],
+  hookShare: 0,
+  endings: ['read'],
+};
+
+/** The absent node catches up from the leader, or from the follower that replaces it. */
+const maintainedRoles: readonly (readonly Role[])[] = [
+  ['leader'],
+  ['follower'],
+  ['follower', 'leader'],
+  ['follower', 'leader'],
+];
+
+/** A node misses some work, and what the others do afterwards: maintenance, or a restart. Often nothing is written after that, and sometimes the leader is lost before it returns. */
 function drawAbsence(swarm: Swarm, work: Move): Draft[] {
   const { abilities, random, nemesis, between } = swarm;
   const { hooks, crashes } = abilities;
-  const soon = (move: Move): Draft => after(between(0.1, 0.5), random.pick<Role>(['leader', 'follower']), move);
+  const soon = (move: Move): Draft[] =>
+    random.pick(maintainedRoles).map((role) => after(between(0.1, 0.5), role, move));
   const comeBack = random.chance(0.5) ? after : onceServed;
-  const replacesLeader = random.chance(0.3);
   return [
     onceServed(0, random.pick<Role>(['follower', 'follower', 'leader']), {
       do: 'leave',
@@ -104,15 +121,19 @@ function drawAbsence(swarm: Swarm, work: Move): Draft[] {
     }),
     onceServed(0, 'leader', work),
     ...sometimes(swarm, 0.7, silence),
-    ...repeat(hooks.length > 0 ? random.int(0, 2) : 0, () => [soon(anyHook(swarm))]),
-    ...(crashes.length > 0 ? sometimes(swarm, 0.3, soon({ do: 'restart', by: random.pick(crashes) })) : []),
-    replacesLeader
-      ? comeBack(between(0.2, 2), 'leader', { do: 'leave', by: nemesis(), othersReturn: true })
-      : comeBack(between(0.2, 2), 'all', { do: 'return' }),
-    ...(replacesLeader ? [onceServed(0, 'all', { do: 'return' })] : []),
+    ...repeat(hooks.length > 0 ? random.int(0, 2) : 0, () => soon(anyHook(swarm))),
+    ...(crashes.length > 0 ? sometimes(swarm, 0.3, ...soon({ do: 'restart', by: random.pick(crashes) })) : []),
+    ...(random.chance(0.3) ? returnDuringElection(swarm) : [comeBack(between(0.2, 2), 'all', { do: 'return' })]),
     ...sometimes(swarm, 0.2, ...swarm.anySteps()),
   ];
 }
+
+/** The node returns when the others have given up their leader. Any earlier, they would ignore it, and then be the first to ask for votes. */
+const returnDuringElection = ({ nemesis, between }: Swarm): Draft[] => [
+  after(between(0.2, 2), 'leader', { do: 'leave', by: nemesis(), othersReturn: false }),
+  after(between(1, 3), 'longest-away', { do: 'return' }),
+  onceServed(0, 'all', { do: 'return' }),
+];
 
 const quietAbsences: RoundKind = {
   name: 'absences with few writes',

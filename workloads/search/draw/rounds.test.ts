@@ -1,3 +1,4 @@
+import { countBy } from 'es-toolkit';
 import { expect, it } from 'vitest';
 import type { Round } from '#harness/core/search/round';
 import { createRandom } from '#harness/core/util/random';
@@ -8,8 +9,8 @@ import { fewAbilities as least, allAbilities as most } from './abilities.fixture
 import { drawRounds, drawTrial } from './rounds.ts';
 import { situationsIn } from './situations.ts';
 
-const trialsOf = (abilities: Abilities) =>
-  Array.from({ length: 500 }, (_, seed) => drawTrial(abilities, createRandom(seed), 1000));
+const trialsOf = (abilities: Abilities, length = 500) =>
+  Array.from({ length }, (_, seed) => drawTrial(abilities, createRandom(seed), 1000));
 
 it.each([
   ['few', least],
@@ -84,12 +85,31 @@ it('gives half of the trials to a kind of round until it has had a few', () => {
 
 it('prefers a situation that the search has not had', () => {
   const rare = 'leave leader: behind, hook follower';
-  const situationsOf = (abilities: Abilities) => trialsOf(abilities).flat().flatMap(situationsIn);
+  const situationsOf = (abilities: Abilities) => trialsOf(abilities, 2000).flat().flatMap(situationsIn);
   const usual = situationsOf(most);
-  const others = Array.from({ length: 5000 }, (_, seed) => drawTrial(most, createRandom(seed), 1)).flat();
+  const others = trialsOf(most, 5000).flat();
   const situations = Object.fromEntries(others.flatMap(situationsIn).map((name) => [name, name === rare ? 0 : 9]));
   const count = (names: string[]) => names.filter((name) => name === rare).length;
-  expect(count(situationsOf({ ...most, tried: { situations } }))).toBeGreaterThan(5 * (count(usual) + 1));
+  expect(count(situationsOf({ ...most, tried: { situations } }))).toBeGreaterThan(3 * (count(usual) + 1));
+});
+
+it('thins out no kind of round, and no round without a situation, for the rare situations', () => {
+  const firstRoundsOf = (abilities: Abilities) => trialsOf(abilities).flatMap((trial) => trial.slice(0, 1));
+  const usual = firstRoundsOf(most);
+  const guided = firstRoundsOf({ ...most, tried: { situations: countBy(usual.flatMap(situationsIn), String) } });
+  const without = (rounds: Round[]) => rounds.filter((round) => situationsIn(round).length === 0).length;
+  expect(guided).not.toEqual(usual);
+  expect(guided.map(({ kind }) => kind)).toEqual(usual.map(({ kind }) => kind));
+  expect(without(guided)).toBeGreaterThan(0.95 * without(usual));
+});
+
+it('restarts each node again in some trials with a power cut, and in no other', () => {
+  const cutsPower = (round: Round) => JSON.stringify(round.steps).includes('"by":"power"');
+  const withPower = trialsOf(most).filter((trial) => trial.some(cutsPower));
+  const restarted = trialsOf(most).filter((trial) => trial.at(-1)?.kind === 'restarts after a power cut');
+  expect(withPower).toEqual(expect.arrayContaining(restarted));
+  expect(restarted.length / withPower.length).toBeGreaterThan(0.15);
+  expect(restarted[0]?.at(-1)?.steps.filter(({ move }) => move.do === 'roll')).toHaveLength(most.stoppedNodes);
 });
 
 it('makes a node lead after it has missed a flood, because only a leader may answer from its own data', () => {

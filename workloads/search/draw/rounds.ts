@@ -14,7 +14,7 @@ import { acrossGroups } from './groups.ts';
 import { interruptions } from './interruptions.ts';
 import type { RoundKind } from './kind.ts';
 import { failingMachines } from './machines.ts';
-import { busyAbsences, operationKinds } from './operations.ts';
+import { busyAbsences, operationKinds, restartsAfterPowerCuts } from './operations.ts';
 import { situationsIn, withRarestSituation } from './situations.ts';
 import { after, drawSwarm } from './swarm.ts';
 import { kindFor, kindsFor, plainUpgrade, stillWanted, wantedInTrial } from './wanted.ts';
@@ -29,8 +29,13 @@ const turnsBeforeLastingFaults = 2;
 const firstTrials = { ofEachKind: 8, share: 0.5 };
 /** The shares of trials that begin with an upgrade or a crash of all nodes, because a bug may be only in the new release or after a recovery. */
 const laterStarts = { upgraded: 0.25, restarted: 0.1 };
-/** The share of a search's trials that take, of this many rounds, the one with the rarest situation. */
-const rareSituations = { share: 0.25, candidates: 200 };
+/** The share of trials with a power cut that end with a rolling restart. What a recovery has left on disk shows only at the next start. */
+const secondStartShare = 0.25;
+/**
+ * The share of a search's trials that take, of this many rounds of their kind, the one with the rarest situation. A choice among all
+ * kinds would nearly always be of mixed faults, which have the most situations, and would thin out each other kind.
+ */
+const rareSituations = { share: 0.25, candidates: 100 };
 const hookIntervalsMs = [100, 300, 1000];
 const slowServices = { fromMs: 2000, maxSlowness: 10 };
 
@@ -99,7 +104,7 @@ export function drawTrial(abilities: Abilities, random: Random, burstMs: number)
   const wanted = wantedInTrial(abilities, own);
   if (wanted.length > 0) return drawWanted(abilities, own, wanted);
   const rounds = drawFreeTrial(abilities, random, burstMs);
-  return [...drawLaterStart(abilities, own, rounds), ...rounds];
+  return [...drawLaterStart(abilities, own, rounds), ...rounds, ...drawSecondStart(abilities, own, rounds)];
 }
 
 function drawLaterStart(abilities: Abilities, random: Random, rounds: readonly Round[]): Round[] {
@@ -109,6 +114,12 @@ function drawLaterStart(abilities: Abilities, random: Random, rounds: readonly R
     return [drawRound(plainUpgrade)];
   const crash = abilities.wanted.find(({ means }) => means.do === 'fault' && means.hitsAll);
   return crash !== undefined && random.chance(laterStarts.restarted) ? [drawRound(kindFor(crash.means))] : [];
+}
+
+function drawSecondStart(abilities: Abilities, random: Random, rounds: readonly Round[]): Round[] {
+  const cutsPower = rounds.some(({ steps }) => steps.some(({ move }) => 'by' in move && move.by === 'power'));
+  if (!cutsPower || !restartsAfterPowerCuts.isPossible(abilities) || !random.chance(secondStartShare)) return [];
+  return [createDrawer(abilities, random)(restartsAfterPowerCuts)];
 }
 
 function drawFreeTrial(abilities: Abilities, random: Random, burstMs: number): Round[] {
@@ -121,9 +132,9 @@ function drawFreeTrial(abilities: Abilities, random: Random, burstMs: number): R
     const rounds = Array.from({ length: random.int(...longTrials.rounds) }, () => drawRound(random.pick(kinds)));
     return [drawBurst(abilities, random, burstMs), ...rounds];
   }
-  const rare = drawRareSituation(abilities, random, kinds);
-  if (rare !== undefined) return [rare];
   const kind = pickKind(random, kinds, abilities);
+  const rare = drawRareSituation(abilities, random, kind);
+  if (rare !== undefined) return [rare];
   const others = kinds.filter((other) => other !== kind);
   const length = kind.earlierRounds === undefined || others.length === 0 ? 0 : random.int(0, kind.earlierRounds);
   // Each kind has the same chance, since the rare ones leave the most behind.
@@ -131,13 +142,13 @@ function drawFreeTrial(abilities: Abilities, random: Random, burstMs: number): R
   return [...earlier, ...Array.from({ length: kind.trials.rounds }, () => drawRound(kind))];
 }
 
-function drawRareSituation(abilities: Abilities, random: Random, kinds: readonly RoundKind[]): Round | undefined {
-  const cheap = kinds.filter(({ trials: { rounds, cost = 1 } }) => rounds === 1 && cost === 1);
+function drawRareSituation(abilities: Abilities, random: Random, kind: RoundKind): Round | undefined {
   const { tried, isReplicated } = abilities;
-  if (tried.situations === undefined || !isReplicated || cheap.length === 0) return undefined;
+  const isOneRound = kind.trials.rounds === 1 && kind.earlierRounds === undefined;
+  if (tried.situations === undefined || !isReplicated || !isOneRound) return undefined;
   if (!random.chance(rareSituations.share)) return undefined;
   const drawRound = createDrawer(abilities, random);
-  const candidates = Array.from({ length: rareSituations.candidates }, () => drawRound(random.pick(cheap)));
+  const candidates = Array.from({ length: rareSituations.candidates }, () => drawRound(kind));
   return withRarestSituation(candidates, tried);
 }
 

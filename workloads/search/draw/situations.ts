@@ -61,7 +61,12 @@ const namedRoles: readonly Role[] = ['leader', 'follower', 'all'];
 
 const nameOf = ({ move, role }: RoundStep): string => `${move.do} ${namedRoles.includes(role) ? role : 'any'}`;
 
-/** The first of the rounds that have the situation which the search has had least often. */
+/**
+ * The first of the rounds that have the situation which the search has had least often. If the very first has no situation, it is
+ * about something else and is taken, so that such rounds keep their share.
+ */
 export function withRarestSituation(rounds: readonly Round[], { situations = {} }: Tried): Round | undefined {
+  const [first] = rounds;
+  if (first !== undefined && situationsIn(first).length === 0) return first;
   return minBy(rounds, (round) => Math.min(...situationsIn(round).map((name) => situations[name] ?? 0)));
 }
