@@ -8,6 +8,7 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import pLimit from 'p-limit';
+import { identityOfCrash } from '../harness/core/exemptions/fatal-exits.ts';
 import { counted } from '../harness/core/measure/format.ts';
 import { provideImages } from '../test/examples/images.ts';
 import { runCommand } from './planted/command.ts';
@@ -70,7 +71,11 @@ async function search(
   const searched = scenario?.outcome === 'ERROR' ? undefined : scenario?.search;
   return {
     trials: searched?.trials ?? 0,
-    anomalies: searched?.failures.flatMap(({ run }) => run.anomalies) ?? [],
+    anomalies: searched?.failures.flatMap(({ run, signature }) => [...run.anomalies, ...crashIdOf(signature)]) ?? [],
     log,
   };
+}
+
+function crashIdOf(signature: string | undefined): string[] {
+  return signature === undefined ? [] : [identityOfCrash(signature).id];
 }

@@ -12,12 +12,15 @@ export interface Regression {
   readonly scenario?: string;
   /** The bug is lost if this many trials have not shown it. */
   readonly trials: number;
+  /** Gets the name of an anomaly, or the ID of a crash. */
   readonly isSymptom: (anomaly: string) => boolean;
   /** Builds the server, and returns the folder of its config. */
   readonly prepare: () => string;
 }
 
 const wrongData = /^(lost-write|stale-read|nonlinearizable|diverged-replicas)$/;
+/** The ID is that of the panic "tocommit is out of range", in a member that has lost entries which its leader knows it had. */
+const wrongDataOrLostEntries = new RegExp(`${wrongData.source}|^crash/8388f0bd$`);
 const outage = /^(unavailable|no-recovery)$/;
 const builtLibraries = new Map<string, string>();
 
@@ -25,8 +28,7 @@ const builtLibraries = new Map<string, string>();
 export const regressions: readonly Regression[] = [
   published('etcd-future-watch', 'a watch, and an absence with many writes', 300),
   { ...published('etcd-stalled-leader-leases', 'a disk that hangs', 150), scenario: 'failover' },
-  // A member that has lost entries panics if its leader knows that it had them.
-  planted('etcd', 'etcd-03', 'a power cut that tears a write', 4000, new RegExp(`${wrongData.source}|^node-crashed$`)),
+  planted('etcd', 'etcd-03', 'a power cut that tears a write, and a restart', 4000, wrongDataOrLostEntries),
   planted('hashicorp', 'truncate-always', 'stalled connections', 3000, wrongData),
   published('etcd-learner-upgrade', 'a new member, and an upgrade', 400),
   published('etcd-paused-read', 'a pause, with delayed messages', 600),

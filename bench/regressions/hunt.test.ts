@@ -30,3 +30,10 @@ test('a case that does not run is not found', async () => {
 test('no bug of the list takes any failure for its own', () => {
   expect(regressions.filter(({ isSymptom }) => isSymptom('other'))).toEqual([]);
 });
+
+test('`etcd-03` accepts its own crash, and no other', () => {
+  const torn = regressions.find(({ name }) => name === 'etcd-03');
+  expect(['node-crashed', 'crash/11d5611b', 'crash/8388f0bd'].filter((one) => torn?.isSymptom(one))).toEqual([
+    'crash/8388f0bd',
+  ]);
+});
