@@ -3,10 +3,12 @@
 import { readFileSync } from 'node:fs';
 import { validateFaultModel } from '../harness/core/faults/fault-model.ts';
 import type { Checker } from '../harness/core/model/verdict.ts';
+import { allowReload } from '../harness/run/fresh-modules.ts';
+import { namesOf } from '../harness/run/registry.ts';
 import { combine, indexByName, type Owner } from '../targets/built-ins.ts';
 import { resolveTarget } from '../targets/catalogue/define.ts';
 import type { Definitions } from '../targets/catalogue/definitions.ts';
-import type { Registry as RunRegistry } from '../targets/catalogue/find-test.ts';
+import { findTest, type Registry as RunRegistry } from '../targets/catalogue/find-test.ts';
 import type { Target } from '../targets/catalogue/flaws.ts';
 import { extensions } from '../targets/extensions.ts';
 
@@ -53,7 +55,22 @@ export function buildRegistry(
     (target) => !owners.includes(target) && !extensions.some(({ name }) => name === target.name),
   );
   const privateVariables = variablesReadBy(file).filter((name) => !publicVariables.includes(name));
-  return { targets, publicVariables, privateVariables, ...combine([...builtInOwners, ...unlisted, ...owners]) };
+  const registry = {
+    targets,
+    publicVariables,
+    privateVariables,
+    ...combine([...builtInOwners, ...unlisted, ...owners]),
+  };
+  if (file === undefined) return registry;
+  allowReload(registry, async (named) => {
+    if (ownTargets[named.target.name] !== named.target) return undefined;
+    // A thread without a config file starts faster without its loader.
+    const { reloadConfig } = await import('./options/config.ts');
+    const registries = buildRegistry(await reloadConfig(file), builtInTargets, nodes, file);
+    const found = findTest(registries, namesOf(named));
+    return found && { ...found, registries };
+  });
+  return registry;
 }
 
 function resized(target: Target, nodes = target.defaultNodes): Target {

@@ -6,10 +6,12 @@ import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { Jiti, JitiOptions, TransformResult } from 'jiti';
 import { entryPoints } from '../../harness/core/util/entry-points.ts';
 import { errorMessage, HarnessError } from '../../harness/core/util/errors.ts';
 import { isObject } from '../../harness/service/json.ts';
 import { withLateBinding } from '../../harness/worlds/common/late-binding.ts';
+import { forgetModules, noteModule, notingModules } from '../fresh-modules.ts';
 import type { ConfigInput } from './define-config.ts';
 import { knownFailure } from './keys/config.ts';
 import { applyOfflineKey } from './offline.ts';
@@ -33,20 +35,17 @@ export function findConfig(folder: string, configOption?: string): string | unde
   });
 }
 
+let loader: Promise<Jiti> | undefined;
+
 export async function loadConfig(file: string): Promise<ConfigInput> {
-  const { createJiti } = await import('jiti');
-  // A config may hold passwords, and jiti would leave a copy of each file that it compiles where anyone can read it.
-  const withoutCopies = { fsCache: false, esmEvalTempFile: false };
-  const jiti = createJiti(import.meta.url, {
-    alias: packageAliases(),
-    virtualModules: await loadedSources(),
-    moduleCache: true,
-    ...withoutCopies,
-  });
+  loader ??= createLoader();
+  const jiti = await loader;
   let config: unknown;
   try {
-    config = await withLateBinding(() => jiti.import(file, { default: true }));
+    config = await notingModules(() => withLateBinding(() => jiti.import(file, { default: true })));
   } catch (cause) {
+    // The corrected file must be compiled again.
+    loader = undefined;
     throw new HarnessError({
       code: 'bad-usage',
       message: `The config file \`${file}\` cannot be loaded (${errorMessage(cause).split('\n')[0]}).`,
@@ -57,6 +56,35 @@ export async function loadConfig(file: string): Promise<ConfigInput> {
   validate(config, file);
   applyOfflineKey(config.offline);
   return config;
+}
+
+/** Evaluates the file again, and all modules that it or a simulated client has loaded. */
+export function reloadConfig(file: string): Promise<ConfigInput> {
+  forgetModules();
+  return loadConfig(file);
+}
+
+/** A simulated service's config is loaded again for each run, so each file is compiled only once. A later edit does not change a search. */
+async function createLoader(): Promise<Jiti> {
+  const { createJiti } = await import('jiti');
+  // A config may hold passwords, and jiti would leave a copy of each file that it compiles where anyone can read it.
+  const withoutCopies = { fsCache: false, esmEvalTempFile: false };
+  const compile = createJiti(import.meta.url, withoutCopies).options.transform as NonNullable<JitiOptions['transform']>;
+  const compiled = new Map<string, TransformResult>();
+  return createJiti(import.meta.url, {
+    alias: packageAliases(),
+    virtualModules: await loadedSources(),
+    moduleCache: true,
+    ...withoutCopies,
+    transform(options) {
+      const { filename = '', async } = options;
+      const key = `${filename} ${async}`;
+      const result = compiled.get(key) ?? compile(options);
+      if (result.error === undefined) compiled.set(key, result);
+      noteModule(filename);
+      return result;
+    },
+  });
 }
 
 /** Maps every subpath of this package to its file. */

@@ -146,7 +146,7 @@ export function withControls(scenario: Scenario, added: Partial<StepControls>): 
   const { steps } = scenario;
   return steps === undefined
     ? scenario
-    : { ...scenario, steps: { ...steps, run: (controls) => steps.run({ ...controls, ...added }) } };
+    : { ...scenario, steps: { ...steps, addedControls: { ...steps.addedControls, ...added } } };
 }
 
 /** A value that the user has set is no longer drawn from the seed. */

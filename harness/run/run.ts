@@ -7,6 +7,7 @@ import type { World } from '../core/model/world.ts';
 import { maskedRun } from '../core/secrets/masked-run.ts';
 import { createSecrets, type Secrets } from '../core/secrets/secrets.ts';
 import { defined } from '../core/util/defined.ts';
+import { withFreshModules } from './fresh-modules.ts';
 import { startHeartbeat } from './heartbeat.ts';
 import type { RunConfig, WorldFactory } from './run-config.ts';
 import { check } from './stages/check.ts';
@@ -26,7 +27,8 @@ export type FullRunResult = RunResult & { readonly history: History; readonly in
  *
  * @throws HarnessError for an unknown name or an invalid option. Any other error is a bug.
  */
-export async function runOnce(config: RunConfig): Promise<FullRunResult> {
+export async function runOnce(given: RunConfig): Promise<FullRunResult> {
+  const config = await withFreshModules(given);
   const drawn = config.script === undefined ? drawVaried(config) : config;
   // Only real programs are given secrets.
   if (!isSystem(config.target) && config.world !== 'process') return execute(drawn);

@@ -20,7 +20,7 @@ require('node:http').createServer(({ method, url }, response) => {
 
 const config = `
 import { atMostOnce, composeFile, defineService } from 'pitchpole';
-let sent = 0;
+globalThis.sent ??= 0;
 const define = (name, more, headers = () => ({})) => defineService({
   name,
   actions: { add: ({ key, post }) => post('/' + key, null, headers()) },
@@ -35,7 +35,7 @@ export default {
   offline: true,
   targets: [
     define('keys', { programs }),
-    define('counting', { programs }, () => ({ 'x-sent': String(++sent).padStart(6, '0') })),
+    define('counting', { programs }, () => ({ 'x-sent': String(++globalThis.sent).padStart(6, '0') })),
     define('logging', { programs, setup: async () => console.log('token:', process.env.TOKEN) }),
     define('proxied', composeFile('compose.yaml')),
   ],

@@ -76,11 +76,7 @@ function createThreads({ workers, registryUrl }: PoolOptions): AnyPool {
     const endWatch = watchActivity(activity, (event) => {
       const pending = busy.get(worker);
       if (pending?.task.kind === 'trial' && pending.task.stuck === undefined) pending.resolve({ kind: 'stuck', event });
-      removeWorker(
-        worker,
-        new Error(`${event.because} Look for an endless loop, or one that waits for another process.`),
-      );
-      void worker.terminate();
+      endWorker(worker, new Error(`${event.because} Look for an endless loop, or one that waits for another process.`));
     });
     worker.on('exit', endWatch);
     worker.on('message', (message: WorkerMessage) => {
@@ -94,6 +90,7 @@ function createThreads({ workers, registryUrl }: PoolOptions): AnyPool {
       idle.push(worker);
       if ('result' in message) pending?.resolve(message.result);
       else pending?.reject(new Error(message.error));
+      if (message.isSpent) endWorker(worker, new Error('the worker thread was replaced'));
       assignSoon();
     });
     // An uncaught error kills the worker. Its task fails, and a new worker replaces it.
@@ -108,6 +105,10 @@ function createThreads({ workers, registryUrl }: PoolOptions): AnyPool {
     busy.get(worker)?.reject(error);
     busy.delete(worker);
     assignSoon();
+  };
+  const endWorker = (worker: Worker, error: Error): void => {
+    removeWorker(worker, error);
+    void worker.terminate();
   };
   /** Deferred, so that the receiver of a result can first queue its next task, which is for the same target. */
   const assignSoon = (): void => {

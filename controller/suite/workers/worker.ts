@@ -7,6 +7,7 @@ import { type Activity, shareActivity } from '#harness/worlds/sim/activity';
 import type { Registry } from '#targets/catalogue/find-test';
 import { perform } from '#targets/catalogue/perform';
 import type { CatalogueResult, CatalogueTask } from '#targets/catalogue/tasks';
+import { hasTooManyModules } from '../../fresh-modules.ts';
 
 export interface WorkerData {
   /** The URL of a module that exports `targets`, `workloads` and `nemeses`. */
@@ -17,7 +18,8 @@ export interface WorkerData {
 
 type WorkerAnswer = { readonly result: TaskResult | CatalogueResult } | { readonly error: string };
 
-export type WorkerMessage = WorkerAnswer | { readonly progress: string };
+/** A worker that `isSpent` has memory that only its end frees. */
+export type WorkerMessage = (WorkerAnswer & { readonly isSpent: boolean }) | { readonly progress: string };
 
 const { registry, activity } = workerData as WorkerData;
 shareActivity(activity);
@@ -37,5 +39,5 @@ parentPort?.on('message', (task: Task | CatalogueTask | 'interrupt') => {
       (result): WorkerAnswer => ({ result }),
       (error: unknown): WorkerAnswer => ({ error: messageWithHint(error) }),
     )
-    .then(send);
+    .then((answer) => send({ ...answer, isSpent: hasTooManyModules() }));
 });

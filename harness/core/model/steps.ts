@@ -23,6 +23,8 @@ export interface Steps {
   readonly nemeses: readonly string[];
   /** Resolves with the proof that the situation arose, as a clause: "n1 was asked for 12 keys that n2 had changed". */
   run(controls: StepControls): Promise<string>;
+  /** Set by pitchpole: controls that `run` gets in this run besides the usual ones. */
+  readonly addedControls?: Partial<StepControls>;
   /** `run` goes on for `StepControls.duration`, which `--duration` sets. */
   readonly isOpenEnded?: true;
   /** `run` plays numbered episodes, and `replay --episode` repeats one of them. */

@@ -1,8 +1,13 @@
 /** Reads the stack trace of a thrown value. */
 
+/** Makes the URL of an ES module another one each time that the config file is loaded again. */
+export const loadParameter = 'pitchpole-load';
+const loadQuery = new RegExp(`[?&]${loadParameter}=\\d+`, 'g');
+
 /** The lines of its frames, innermost first, such as `    at parse (/app/parse.js:3:9)`. */
 export const framesOf = (error: unknown): string[] =>
   String(Object(error).stack)
+    .replace(loadQuery, '')
     .split('\n')
     .filter((line) => /^\s+at /.test(line));
 

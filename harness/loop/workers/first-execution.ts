@@ -56,7 +56,7 @@ export function asUnrepeatedOnThisHost<Run extends RunResult>(run: Run, differen
 }
 
 const whyUnrepeatable =
-  'That is no fault of the service: the cause is a gap of the simulator, `rdrand` on a processor that cannot hide it, or state in the config file or a driver that outlives a run.';
+  'That is no fault of the service: the cause is a gap of the simulator, `rdrand` on a processor that cannot hide it, or state that outlives a run, as in `globalThis` or an addon.';
 
 /** The error for a run of a service that has passed, but does not repeat. It has no replay command. */
 export const describeUnrepeatable = (difference: string): string =>

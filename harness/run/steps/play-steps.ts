@@ -9,7 +9,7 @@ export async function playSteps(steps: Steps, controls: StepControls): Promise<v
   void noteHostStalls(controls);
   try {
     await controls.sleep(0);
-    const proof = await whileIdleTimeLasts(controls, steps.run(controls));
+    const proof = await whileIdleTimeLasts(controls, steps.run({ ...controls, ...steps.addedControls }));
     controls.note(situationNote, { arose: true, because: proof ?? 'only the first steps were played' });
   } catch (error) {
     if (!(error instanceof GivenUp)) throw error;

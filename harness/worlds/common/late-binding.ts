@@ -38,6 +38,8 @@ export function bindLateWhile(test: () => boolean): void {
   isSimulated = test;
 }
 
+export const isInSimulatedClient = (): boolean => isSimulated();
+
 /** For pitchpole's own code, which may be loaded by a config file too, and must keep the real function. */
 export const boundEarly = <F extends object>(kept: F): F => (originals.get(kept) as F | undefined) ?? kept;
 
