@@ -2,6 +2,7 @@
 
 import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import type { Context } from '../controller/context.ts';
+import { withDatabaseOf } from '../controller/databases/choose.ts';
 import { findPattern, openProject, type Project, withNodes } from '../controller/lookup.ts';
 import { resolveSettings, settingsNotFor } from '../controller/options/options.ts';
 import { refuseUnknownSettings } from '../controller/options/set.ts';
@@ -12,6 +13,7 @@ import { HarnessError } from '../harness/core/util/errors.ts';
 import { shellWord } from '../harness/core/util/shell.ts';
 import { withNewlines } from '../harness/histories/formats/decode.ts';
 import { readBytes } from './files.ts';
+import { refuseFlags } from './refuse-flags.ts';
 import { refuseWorld } from './replay/refusals.ts';
 
 const defaultSeeds = { sim: 20, docker: 3, process: 3 };
@@ -24,11 +26,12 @@ const forOneFile = ['json', 'results'];
 export async function runStepsFiles(context: Context, files: readonly string[], flags: Flags): Promise<number> {
   refuseFlags(flags, refused, 'does not apply to a steps file', 'Remove it.');
   if (files.length > 1) refuseFlags(flags, forOneFile, 'takes only one steps file', 'Use one command for each file.');
-  const project = await openProject(context.folder, flags.config);
+  const opened = await openProject(context.folder, flags.config);
   const read = files.map((file) => {
     const bytes = readBytes(context.folder, file, 'Give the path of a steps file.');
     return { file, steps: parseSteps(withNewlines(legacyHookDecode(bytes)), file) };
   });
+  const project = await withDatabaseOf(context, opened, read[0]?.steps.test, flags);
   for (const { file, steps } of read) refuseTest(project, file, steps);
   const codes: number[] = [];
   for (const { file, steps } of read) {
@@ -84,11 +87,4 @@ function refuseTest({ registry }: Project, file: string, { test }: StepsFile): v
     message: `${file}: \`${test}\` does not play rounds of steps.`,
     hint: 'As `test`, name the pattern `generated` of a cluster or a store.',
   });
-}
-
-function refuseFlags(flags: Flags, names: readonly string[], problem: string, hint: string): void {
-  const given = names.find((name) => flags[name] !== undefined);
-  if (given === undefined) return;
-  const flag = given.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
-  throw new HarnessError({ code: 'bad-usage', message: `--${flag} ${problem}.`, hint });
 }

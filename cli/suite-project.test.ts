@@ -27,7 +27,7 @@ function projectOf(config: ConfigInput, filters: string[] = [], where = folder, 
     { config, registry: buildRegistry(config, {}), url: '' },
     filters,
     ['npm', 'test'],
-    compose,
+    compose.length > 0 ? { compose } : {},
   );
   return { ...project, ids: allPatterns(project.registry).map(({ pattern }) => pattern.id) };
 }

@@ -5,7 +5,9 @@ import { resolve } from 'node:path';
 import which from 'which';
 import { buildRegistry } from '../controller/build-registry.ts';
 import type { Context } from '../controller/context.ts';
+import { composeFilesOf } from '../controller/databases/choose.ts';
 import { allPatterns, filterNames, type Project } from '../controller/lookup.ts';
+import { resolveSettings } from '../controller/options/options.ts';
 import { suggestion } from '../controller/options/values.ts';
 import { defineService } from '../harness/assembly/define-service.ts';
 import { keysBesideSuite, serviceIn, withSuite } from '../harness/assembly/suite.ts';
@@ -29,10 +31,12 @@ export function projectWithSuite(
   project: Project,
   filters: readonly string[],
   command: readonly string[],
-  compose: readonly string[] = [],
+  flags: { readonly compose?: readonly string[] | undefined } = {},
 ): Project {
+  const resolved = resolveSettings({ compose: flags.compose }, context.variables, { ...project.config });
+  const compose = composeFilesOf(context, project, resolved);
   const configured = configuredService(project, filters);
-  if (configured !== undefined && compose.length > 0) {
+  if (configured !== undefined && resolved.origins.compose === 'flag') {
     const message = `--compose does not apply, because the config file defines the containers of \`${configured.name}\`.`;
     throw badUsage(message, 'Remove it, and give the files to `composeFile`.');
   }
@@ -49,7 +53,7 @@ export function projectWithSuite(
   const knownFailures = (project.config.knownFailures ?? []).filter(({ pattern }) => !isLeftOut(pattern));
   const config = { ...project.config, builtIn: false, world: 'docker' as const, targets: [target], knownFailures };
   const suite = shownCommand(command, context.variables, (word) => existsSync(resolve(context.folder, word)));
-  const composeFiles = compose.map((file) => relativePath(file, context.folder));
+  const composeFiles = (configured === undefined ? compose : []).map((file) => relativePath(file, context.folder));
   return { ...project, suite, composeFiles, config, registry: buildRegistry(config, {}) };
 }
 

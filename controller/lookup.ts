@@ -3,6 +3,7 @@
 import { visible } from '../harness/core/measure/format.ts';
 import type { HistoryHeader } from '../harness/core/model/types.ts';
 import { HarnessError } from '../harness/core/util/errors.ts';
+import { shellWord } from '../harness/core/util/shell.ts';
 import { allTestsOf } from '../targets/catalogue/find-test.ts';
 import type { FailurePattern, Target } from '../targets/catalogue/flaws.ts';
 import { patternsOf } from '../targets/catalogue/matrix/fault-matrix.ts';
@@ -24,6 +25,8 @@ export interface Project {
   readonly suite?: string;
   /** The values of `--compose`. */
   readonly composeFiles?: readonly string[];
+  /** The other flags with which its databases are tested. */
+  readonly databaseFlags?: readonly string[];
 }
 
 /**
@@ -49,6 +52,12 @@ export async function openProject(
   const project = { registry, url: registryUrl(file, needsBuiltIns), config };
   return file === undefined ? project : { ...project, configFile: file };
 }
+
+/** The flags with which another command gets the same project. */
+export const projectFlags = ({ composeFiles = [], databaseFlags = [] }: Project): string[] => [
+  ...composeFiles.flatMap((file) => ['--compose', shellWord(file)]),
+  ...databaseFlags,
+];
 
 /** Plans the project's contracts for this number of nodes, here and in worker threads. */
 export function withNodes(project: Project, nodes: number | undefined): Project {

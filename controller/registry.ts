@@ -3,8 +3,10 @@
  * module's URL (`registry.js?config=…`), and each thread that imports the URL builds the same registry.
  * Import only types from here: the build would move a shared module into a chunk, whose URL has no query.
  */
+import { getEnvironmentData } from 'node:worker_threads';
 import type { Definitions } from '../targets/catalogue/definitions.ts';
 import { buildRegistry, loadBuiltInTargets, type Registry } from './build-registry.ts';
+import type { Databases } from './databases/targets.ts';
 
 export { type Registry, registryUrl } from './build-registry.ts';
 
@@ -20,4 +22,10 @@ export const registryOf = (config: Definitions): Registry => buildRegistry(confi
 // The config loader imports the option table. A thread that needs neither starts in half the time.
 const config = file === undefined ? {} : await (await import('./options/config.ts')).loadConfig(file);
 
-export const { targets, workloads, nemeses, publicVariables = [], privateVariables = [] } = registryOf(config);
+const databases = getEnvironmentData(parameters.get('databases') ?? '') as Databases | undefined;
+const registry =
+  databases === undefined
+    ? registryOf(config)
+    : (await (await import('./databases/registry.ts')).registryOfDatabases(config, databases)).registry;
+
+export const { targets, workloads, nemeses, publicVariables = [], privateVariables = [] } = registry;

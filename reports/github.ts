@@ -3,6 +3,7 @@
 import { counted } from '../harness/core/measure/format.ts';
 import { seedText } from '../harness/core/util/random.ts';
 import type { SuiteResult } from '../targets/catalogue/results.ts';
+import { adviceItems } from './costs/advice.ts';
 import { costHeads, costLegend, costRows, costsOfServices, type ServiceCosts } from './costs/table.ts';
 import { cellText } from './costs/terminal.ts';
 import { type Entry, entriesOf, entryTitle } from './entries.ts';
@@ -140,6 +141,10 @@ const costBlocks = ({ target, world, costs }: ServiceCosts): string[] => [
     costRows(costs).map(({ label, cells }) => [label, ...cells.map(cellText)]),
   ),
   escaped(costLegend(world)),
+  ...adviceItems(costs).flatMap(({ heading, paragraphs }) => [
+    `**${escaped(heading)}**`,
+    paragraphs.map((text) => `- ${escaped(text)}`).join('\n'),
+  ]),
 ];
 
 /** One block, or none without rows. */

@@ -7,6 +7,7 @@ import { findConfig } from '../../controller/options/config.ts';
 import * as read from '../../controller/options/values.ts';
 import { refuseForeign } from '../../controller/results/own-files.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
+import { refuseFlags } from '../refuse-flags.ts';
 import { fromBuild, languages, programConfigText, programFiles, withImage } from '../scaffold/client-programs.ts';
 import { fromCompose, fromImage, serversIn } from '../scaffold/containers.ts';
 import {
@@ -35,7 +36,28 @@ const configFile = 'pitchpole.config.ts';
 const programFolder = 'client';
 const howToRun = '  npx pitchpole run\nResults go into .pitchpole, which belongs in your .gitignore.';
 
-export async function create(context: Context, name: string, flags: Flags): Promise<number> {
+const ofService = ['image', 'port', 'nodes', 'workload', 'implements', 'client'];
+const ofDatabases = ['writes', 'maxLoss', 'maxDowntime', 'clientCert'];
+
+export async function create(context: Context, name: string | undefined, flags: Flags): Promise<number> {
+  const existing = findConfig(context.folder);
+  if (existing !== undefined) {
+    throw usageError(
+      `A config file already exists: \`${existing}\`.`,
+      `Add the ${name === undefined ? 'settings to it' : 'service to it with `defineService`'}, or run this in another folder.`,
+    );
+  }
+  if (name !== undefined) {
+    refuseFlags(flags, ofDatabases, 'is for the databases of a Compose file', `Remove it, or remove \`${name}\`.`);
+    return createService(context, name, flags);
+  }
+  refuseFlags(flags, ofService, 'needs the name of your service', 'Add one, as in `pitchpole new kv`.');
+  writeConfig(context, (await import('../scaffold/databases.ts')).databasesConfigText(context, flags));
+  context.stdout.write(`Created ${configFile} for the databases of your Compose file. Run:\n${howToRun}\n`);
+  return 0;
+}
+
+async function createService(context: Context, name: string, flags: Flags): Promise<number> {
   const {
     image,
     compose,
@@ -47,13 +69,6 @@ export async function create(context: Context, name: string, flags: Flags): Prom
     throw usageError(
       `\`${name}\` is not a valid service name.`,
       'Use lowercase letters, digits and hyphens, such as `store`.',
-    );
-  }
-  const existing = findConfig(context.folder);
-  if (existing !== undefined) {
-    throw usageError(
-      `A config file already exists: \`${existing}\`.`,
-      'Add the service to it with `defineService`, or run this in another folder.',
     );
   }
   if (image !== undefined && compose !== undefined) {

@@ -13,6 +13,7 @@ import type { Context } from '../../controller/context.ts';
 import {
   openProject,
   type Project,
+  projectFlags,
   refuseOtherScenario,
   type SelectedPattern,
   withNodes,
@@ -83,7 +84,7 @@ export async function replay(context: Context, what: string, flags: Flags): Prom
   const path = resolve(context.folder, await storedHistory(context, what, flags.config));
   const stored = existsSync(path) ? readHistory(path).history : undefined;
   if (stored !== undefined) refuseOtherScenario(stored.header, flags.scenario);
-  const opened = await withCommand(context, configured, what, stored, flags.compose);
+  const opened = await withCommand(context, configured, what, stored, flags);
   const recorded = stored && findTest(opened.registry, stored.header);
   if (stored && recorded) context.stderr.write(describeOtherRelease(stored, recorded.test.scenario));
   if (stored !== undefined && recorded?.test.kind === 'points') {
@@ -148,6 +149,7 @@ async function replayOnce(context: Context, { what, stored, opened, asked }: Rep
     ...worldFlags(chosen.target, world, project),
     ...imageFlags(settings.image),
     ...allowAddressFlags(world === 'docker' ? settings.allowAddress : []),
+    ...projectFlags(project),
     ...flagsOf(overrides),
     ...systemFlags,
   ];
@@ -174,6 +176,7 @@ async function replayOnce(context: Context, { what, stored, opened, asked }: Rep
       'replay',
       ...argumentsOf(origin, project, stored && { file: what, world: stored.header.world }),
       ...imageFlags(settings.image),
+      ...projectFlags(project),
       ...flagsOf(changes),
       ...systemFlags,
     ],

@@ -2,7 +2,6 @@
 
 import type { Context } from '../../controller/context.ts';
 import { filterNames, openProject } from '../../controller/lookup.ts';
-import { refuseCompose } from '../../controller/options/refuse.ts';
 import { type Flags, run } from '../../controller/running/run.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 
@@ -19,11 +18,10 @@ export async function runTests(context: Context, words: readonly string[], flags
   }
   const filters = words.slice(0, -afterDashes.length);
   const { projectWithSuite } = await import('../suite-project.ts');
-  return run(context, filters, flags, projectWithSuite(context, project, filters, afterDashes, flags.compose));
+  return run(context, filters, flags, projectWithSuite(context, project, filters, afterDashes, flags));
 }
 
 async function runFilters(context: Context, filters: readonly string[], flags: Flags): Promise<number> {
-  refuseCompose(flags.compose);
   const files = filters.filter((word) => /\.ya?ml$/i.test(word));
   if (files.length === 0) return run(context, filters, flags);
   if (files.length < filters.length) {

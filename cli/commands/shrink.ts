@@ -7,6 +7,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Context } from '../../controller/context.ts';
+import { withDatabaseOf } from '../../controller/databases/choose.ts';
 import {
   findPattern,
   openProject,
@@ -78,7 +79,11 @@ export async function shrink(context: Context, what: string, flags: Flags): Prom
   const path = resolve(context.folder, await storedHistory(context, what, flags.config));
   const recorded = existsSync(path) ? readHistory(path).history : undefined;
   if (recorded !== undefined) refuseOtherScenario(recorded.header, flags.scenario);
-  const project = withNodes(opened, recorded?.header.nodes.length);
+  const whole = await withDatabaseOf(context, opened, recorded === undefined ? what : recorded.header.pattern, {
+    ...flags,
+    world: 'sim',
+  });
+  const project = withNodes(whole, recorded?.header.nodes.length);
   const options = { what, project, settings, limit, json: flags.json };
   if (recorded && storedRoundsOf(recorded)) return shrinkSteps(context, recorded, options);
   const { config, run } = await (recorded

@@ -1,5 +1,5 @@
 /** The commands that investigate one failure, and those that explore a target with many simulated runs. */
-import { type Commands, compose, config, flaw, json, option, scenario, setting, settings } from './command.ts';
+import { type Commands, config, databases, flaw, json, option, scenario, setting, settings } from './command.ts';
 
 const variant = option(
   '--variant <variant>',
@@ -24,7 +24,7 @@ export const debugCommands: Commands = {
     takesCommand: true,
     options: [
       config,
-      compose,
+      ...databases,
       option('--seed <seed>', 'Use this seed, as printed by `pitchpole run`'),
       option(
         '--episode <number>',
@@ -69,6 +69,7 @@ export const debugCommands: Commands = {
     argument: ['<history>', 'The history file of a simulated run'],
     options: [
       config,
+      ...databases,
       at,
       option('--node <node>', 'Show only this node (default: all)'),
       ...settings('image', 'offline', 'out'),
@@ -84,6 +85,7 @@ export const debugCommands: Commands = {
     argument: ['<history>', 'The history file of a simulated run'],
     options: [
       config,
+      ...databases,
       at,
       option('--node <node>', 'Debug this node (required)'),
       option('--process <number>', "Debug this one of the node's processes, as the command lists them (default: 1)"),
@@ -102,6 +104,7 @@ export const debugCommands: Commands = {
     argument: ['<pattern|history>', 'A pattern, or the history file of a failing run'],
     options: [
       config,
+      ...databases,
       option('--seed <seed>', 'Shrink the run with this seed (default: the first seed that fails)'),
       flaw,
       scenario,

@@ -45,10 +45,8 @@ export const settings = (...names: readonly SettingName[]): Option[] => names.fl
 export const setting = (name: SettingName, help: Help): Option[] => optionsOf(name, help);
 
 export const config = option('--config <file>', 'Use this config file (default: pitchpole.config.ts, if it exists)');
-export const compose = repeatable(
-  '--compose <file>',
-  'Run the command after `--` against this Compose file (default: COMPOSE_FILE, or the file in this folder)',
-);
+/** What it takes to get the tests of a stack's databases again. */
+export const databases = settings('compose', 'writes', 'maxLoss', 'maxDowntime', 'login', 'clientCert');
 export const json = option('--json', 'Print the result as JSON');
 export const flaw = option(
   '--flaw <name>',

@@ -1,5 +1,5 @@
 /** Lists the flags that each kind of test and each world refuses, for the help of `run`. */
-import { longFlagOf, programSettings, settingsNotFor } from '../../controller/options/options.ts';
+import { longFlagOf, programSettings, settingsNotFor, settingsWith } from '../../controller/options/options.ts';
 import type { Scope } from '../../controller/options/restrictions.ts';
 import type { HelpTable } from './command.ts';
 
@@ -8,6 +8,7 @@ const titles: Readonly<Record<Scope, string>> = {
   'written-points': 'Tests of points without a test suite',
   contract:
     'The scenarios of `implements` (the pattern `generated` does take --duration, and --search with --keep-going)',
+  database: 'The databases of a Compose file, besides those of `implements`',
   'named-nodes': 'A service that lists its nodes by name',
   'no-buggy-variant': 'A test without a flaw, if the variant is `buggy`',
   search: 'The pattern `generated` with --search',
@@ -22,9 +23,11 @@ const titles: Readonly<Record<Scope, string>> = {
   process: 'A Maelstrom program',
 };
 
-/** The help of `run` does not show the flags of Maelstrom programs at all. */
+/** The help of `run` does not show the flags of Maelstrom programs at all, and those of databases have their own heading. */
 function flagsNotFor(scope: Scope): string {
-  const shown = settingsNotFor(scope).filter((name) => !programSettings.includes(name));
+  const shown = settingsNotFor(scope).filter(
+    (name) => ![...programSettings, ...settingsWith('needsDatabase')].includes(name),
+  );
   return shown.map(longFlagOf).sort().join(', ');
 }
 

@@ -9,7 +9,7 @@ import {
   settingsNotFor,
   table,
 } from '../../controller/options/options.ts';
-import { type Commands, compose, config, json, option, repeatable, settings } from './command.ts';
+import { type Commands, config, json, option, repeatable, settings } from './command.ts';
 import { runScreen } from './first-screens.ts';
 import { refusedFlags } from './refused-flags.ts';
 import { unsupportedOptions } from './unsupported-flags.ts';
@@ -50,10 +50,10 @@ const helpInTest: Partial<Record<SettingName, Help>> = {
 
 export const testCommands: Commands = {
   new: {
-    summary: 'Create a config file for your own mechanism or service',
+    summary: 'Create a config file for your databases, mechanism or service',
     details:
-      'Writes pitchpole.config.ts for a service that runs in containers, with example requests to adapt. For rate-limit, retry, circuit-breaker, bulkhead, cache, lock, batch and fan-out, it writes a Node.js module and its config instead, unless you give --image, --compose, --port or --nodes. It never overwrites a file.',
-    argument: ['<name>', 'The name of the service, in lowercase letters, digits and hyphens'],
+      'Without a name, saves the settings for the databases of your Compose file. Otherwise writes pitchpole.config.ts for a service that runs in containers, with example requests to adapt. For rate-limit, retry, circuit-breaker, bulkhead, cache, lock, batch and fan-out, it writes a Node.js module and its config instead, unless you give --image, --compose, --port or --nodes. It never overwrites a file.',
+    argument: ['[name]', 'The name of the service, in lowercase letters, digits and hyphens'],
     options: [
       option('--image <image>', 'Run the nodes from this image (default: the name of the service)'),
       repeatable('--compose <file>', 'Take the containers from this Compose file instead of an image'),
@@ -74,8 +74,10 @@ export const testCommands: Commands = {
         '--workload <name>',
         'Start from this workload: actions (your own requests and invariants), register, append, set, deliveries or bank (default: actions with --compose, otherwise register)',
       ),
+      ...settings('writes', 'maxLoss', 'maxDowntime', 'clientCert'),
     ],
     examples: [
+      'pitchpole new --max-loss 5s --max-downtime 40s',
       'pitchpole new kv --implements consensus',
       'pitchpole new kv --client go',
       'pitchpole new limiter --implements rate-limit',
@@ -108,14 +110,13 @@ export const testCommands: Commands = {
   run: {
     summary: 'Run fault-injection tests',
     details:
-      'With a command after `--`, it starts the Compose stack of this folder or the service of the config file, runs the command, and tests its requests for races and half-done work. Otherwise it runs the tests (patterns) of the services in the config file and of the built-in targets.',
+      'Beside a Compose file and without a config file, or with --compose, it tests the databases of that stack. With a command after `--`, it starts the Compose stack of this folder or the service of the config file, runs the command, and tests its requests for races and half-done work. Otherwise it runs the tests (patterns) of the services in the config file and of the built-in targets.',
     argument: [
       '[filter...]',
       'Targets or patterns to run, steps files (`*.yaml`), `systems` for all real systems, `libraries` for all npm libraries, or `packages` for the npm packages that are installed on demand (default: all that run in the chosen world, except the libraries and packages)',
     ],
     options: [
       config,
-      compose,
       option('--show-config', 'Print the value and origin of every setting, and exit'),
       option('--resume [run]', 'Continue an interrupted simulator run (default: the latest one)'),
       ...settingNames.flatMap((name) => grouped(name, table[name].group === 'Maelstrom programs')),
@@ -123,6 +124,7 @@ export const testCommands: Commands = {
     table: refusedFlags,
     firstScreen: runScreen,
     examples: [
+      'pitchpole run --compose compose.yaml --max-loss 5s --max-downtime 40s',
       'pitchpole run --budget 5m -- npm test',
       'pitchpole run kv --list',
       'pitchpole run kv/split-brain --seeds 10',

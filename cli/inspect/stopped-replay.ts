@@ -1,6 +1,7 @@
 /** What `inspect` and `debug` share: a stored run of the simulator is replayed up to a moment. Nothing of it is stored again. */
 import { resolve } from 'node:path';
 import type { Context } from '../../controller/context.ts';
+import { withDatabaseOf } from '../../controller/databases/choose.ts';
 import { openProject, type SelectedPattern, withNodes } from '../../controller/lookup.ts';
 import { resolveSettings, type Settings } from '../../controller/options/options.ts';
 import { differences } from '../../controller/results/provenance.ts';
@@ -54,7 +55,10 @@ export async function openStoppedReplay(context: Context, what: string, flags: L
   const { history: stored } = readHistory(resolve(context.folder, await storedHistory(context, what, flags.config)));
   const { header } = stored;
   if (header.world === 'docker') throw fromContainers(what);
-  const { registry, config } = withNodes(opened, header.nodes.length);
+  const { registry, config } = withNodes(
+    await withDatabaseOf(context, opened, header.pattern, { ...flags, world: 'sim' }),
+    header.nodes.length,
+  );
   const { settings } = resolveSettings({ ...flags, at: undefined, node: undefined }, context.variables, { ...config });
   const origin = recordedRun(stored, registry, playingStored(stored, undefined, {}));
   if (header.programs !== true) throw ofNodeJs('This run has only Node.js code', what);

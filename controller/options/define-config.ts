@@ -25,6 +25,12 @@ interface WrittenAs {
   image: string | readonly string[] | Readonly<Record<string, string>>;
   against: WrittenAs['image'];
   systemConfig: WrittenAs['image'];
+  compose: string | readonly string[];
+  writes: WrittenAs['set'];
+  maxLoss: WrittenAs['image'];
+  maxDowntime: WrittenAs['image'];
+  login: string | readonly string[];
+  clientCert: string | readonly string[];
   set: string | readonly string[] | Readonly<Record<string, string | number | boolean>>;
 }
 

@@ -29,6 +29,7 @@ export function testSubject(
   const kind = kindOfPattern(pattern);
   const scopes: Scope[] = [kind];
   if (isSimulatedService(selected, world)) scopes.push('simulated-service');
+  if (pattern.contract?.mechanism === 'database') scopes.push('database');
   if (kind === 'points' && !runsSuite(pattern)) scopes.push('written-points');
   if (nodes !== undefined && !canHaveNodes(selected, nodes)) scopes.push('named-nodes');
   if (variant === 'buggy' && !pattern.flaws?.length) scopes.push('no-buggy-variant');
@@ -123,15 +124,6 @@ export function refusePointConflicts(
   if (forTrying !== undefined)
     throw badUsage(`${longFlagOf(forTrying)} does not apply with --list, which tries no point.`, 'Remove one of them.');
   if (withPoints.length < chosen.length) throw badUsage('--list prints either points or scenarios, not both.', nameOne);
-}
-
-/** For a run without a command after `--`. */
-export function refuseCompose(files: readonly string[] | undefined): void {
-  if (files !== undefined)
-    throw badUsage(
-      '--compose applies only to a command after `--`.',
-      'Add one, such as `-- npm test`, or remove --compose.',
-    );
 }
 
 const isChanged = (settings: Settings, name: SettingName): boolean => settings[name] !== table[name].fallback;

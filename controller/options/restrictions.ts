@@ -15,6 +15,7 @@ export type Scope =
   | 'written-points'
   | 'simulated-service'
   | 'configuration'
+  | 'database'
   | 'search'
   | 'steps-file'
   | 'resumed-run'
@@ -121,6 +122,19 @@ export const restrictions = {
     refusesFlag: 'all',
     problem: () => 'does not apply: none of the chosen tests generates histories',
     hint: 'Remove it, or choose the pattern `generated`, which a service gets from `implements`, or from `clients` and `survives`. If `generated` is skipped, `--list` says what it needs.',
+  },
+  needsDatabase: {
+    notFor: ['load', 'steps', 'contract', 'points', 'process', 'configuration'],
+    unless: 'database',
+    refusesFlag: 'all',
+    problem: () => 'does not apply: none of the chosen tests is that of a database in a Compose file',
+    hint: 'Remove it, or name the file with --compose.',
+  },
+  notDatabase: {
+    notFor: ['database'],
+    refusesFlag: 'any',
+    problem: () => 'does not apply to the databases of a stack, which are tested as they are',
+    hint: 'Make the change in a second file for --compose.',
   },
   needsRounds: {
     notFor: ['load', 'steps', 'contract', 'points'],

@@ -5,7 +5,14 @@ import type { Reader } from './values.ts';
 
 /** The heading under which `--help` and the reference list a setting. */
 export type Group =
-  'Selection' | 'Load and faults' | 'Points' | 'Execution' | 'Containers' | 'Output' | 'Maelstrom programs';
+  | 'Selection'
+  | 'Databases'
+  | 'Load and faults'
+  | 'Points'
+  | 'Execution'
+  | 'Containers'
+  | 'Output'
+  | 'Maelstrom programs';
 
 export interface Row<T> {
   /** In commander's syntax, such as `-w, --world <world>`. A flag without `<value>` is a switch. */

@@ -1,6 +1,7 @@
 /** The table of all settings. Each row defines a flag, an environment variable, a config key, a default, a help line and its restrictions. */
 
 import type { WorldKind } from '../../harness/core/model/types.ts';
+import { databaseRows } from '../databases/options.ts';
 import { programRows } from '../maelstrom/options.ts';
 import { readAllowedAddresses } from './allowed-addresses.ts';
 import { readShard } from './ci-options.ts';
@@ -61,7 +62,7 @@ const selection = inGroup('Selection', {
     repeats: true,
     data: true,
     fallbackText: fromPattern,
-    restrictions: ['patternsOnly', 'notResumed'],
+    restrictions: ['patternsOnly', 'notDatabase', 'notResumed'],
   }),
   lastFailed: toggle('--last-failed', 'Re-run only the failures of the last run, with the same seeds', [
     'notConfiguration',
@@ -354,6 +355,7 @@ const output = inGroup('Output', {
 
 export const table = {
   ...selection,
+  ...inGroup('Databases', databaseRows),
   ...loadAndFaults,
   ...restricted(points, ['notConfiguration', 'patternsOnly']),
   ...execution,

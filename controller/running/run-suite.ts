@@ -19,7 +19,7 @@ import type { Finding, SuiteResult } from '../../targets/catalogue/results.ts';
 import { withSabotage } from '../../targets/catalogue/sabotage.ts';
 import { kindOfPattern } from '../../targets/catalogue/tests.ts';
 import type { Context } from '../context.ts';
-import type { Project, SelectedPattern } from '../lookup.ts';
+import { type Project, projectFlags, type SelectedPattern } from '../lookup.ts';
 import { allowAddressFlags } from '../options/allowed-addresses.ts';
 import { pipelineOf, shardOf } from '../options/ci-options.ts';
 import { flagsOf, overridesOf, type Settings } from '../options/options.ts';
@@ -95,7 +95,12 @@ export async function runChosen(context: Context, request: SuiteRequest): Promis
   const search = searchOf(request);
   const isResumable = search === undefined && searchesSeeds({ ...request, chosen });
   const resumeCommand = (folder: string): string =>
-    ['npx pitchpole run --resume', shellWord(folder), ...configFlags(project.configFile)].join(' ');
+    [
+      'npx pitchpole run --resume',
+      shellWord(folder),
+      ...configFlags(project.configFile),
+      ...projectFlags(project),
+    ].join(' ');
   const wanted: Request = {
     purpose: settings.list ? 'listing' : 'tests',
     project,
@@ -284,7 +289,7 @@ function commandOf(request: SuiteRequest, overrides: Overrides): string[] {
 const changesOf = ({ settings, project, program, configuration }: SuiteRequest, overrides: Overrides): string[] => [
   ...imageFlags(settings.image),
   ...allowAddressFlags(settings.world === 'docker' ? settings.allowAddress : []),
-  ...(project.composeFiles ?? []).flatMap((file) => ['--compose', shellWord(file)]),
+  ...projectFlags(project),
   ...flagsOf(overrides),
   ...(program?.flags ?? []),
   ...(configuration?.flags ?? []),

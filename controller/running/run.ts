@@ -7,6 +7,7 @@ import type { SuiteResult } from '../../targets/catalogue/results.ts';
 import { kindOfPattern, testsOf, variantsOf } from '../../targets/catalogue/tests.ts';
 import { configurableTarget } from '../configuration/choose.ts';
 import type { Context } from '../context.ts';
+import { withDatabases } from '../databases/choose.ts';
 import {
   commandNeeded,
   openProject,
@@ -54,10 +55,14 @@ export async function run(
   flags: Flags,
   opened?: Project,
 ): Promise<number> {
-  const project = opened ?? (await openProject(context.folder, flags.config, neededTargets(filters, flags)));
-  const given = asProgram(flags, project.registry.workloads);
-  const settled = settleWithNames(given, context.variables, { ...project.config });
-  if (flags.showConfig) return showConfig(settled, project, context);
+  const configured = opened ?? (await openProject(context.folder, flags.config, neededTargets(filters, flags)));
+  const given = asProgram(flags, configured.registry.workloads);
+  const settle = ({ config }: Project) => settleWithNames(given, context.variables, { ...config });
+  const first = settle(configured);
+  if (flags.showConfig) return showConfig(first, configured, context);
+  const mayHaveDatabases = opened === undefined && flags.resume === undefined && first.settings.world !== 'process';
+  const project = mayHaveDatabases ? await withDatabases(context, configured, filters, first) : configured;
+  const settled = project === configured ? first : settle(project);
   const system = configurableTarget(project, filters, settled.settings);
   if (system !== undefined && flags.resume === undefined) {
     return (await import('../configuration/run.ts')).runConfiguration(context, project, system, filters, settled);
@@ -193,7 +198,11 @@ async function resumeRun(
 ): Promise<number> {
   const stopped = findStopped(context, settled, filters, run);
   const { settings } = stopped;
-  const project = stopped.progress.isResized ? withNodes(opened, settings.nodes) : opened;
+  const whole = await withDatabases(context, opened, stopped.progress.patterns, {
+    settings,
+    origins: { ...settled.origins, world: 'flag' },
+  });
+  const project = stopped.progress.isResized ? withNodes(whole, settings.nodes) : whole;
   const chosen = withScenario(
     selectPatterns(project.registry, stopped.progress.patterns, undefined),
     settings.scenario,
@@ -250,7 +259,8 @@ async function holdCluster({ stderr, signal }: Context, id: string, leave: () =>
 function showConfig({ settings, origins }: ResolvedSettings, { configFile }: Project, { stdout }: Context): number {
   if (configFile !== undefined) stdout.write(`# ${configFile}\n`);
   for (const [name, value] of Object.entries(settings)) {
-    stdout.write(`${name.padEnd(16)} ${valueText(value).padEnd(20)} ${origins[name as keyof typeof origins]}\n`);
+    const text = name === 'login' && value !== undefined ? '(hidden)' : valueText(value);
+    stdout.write(`${name.padEnd(16)} ${text.padEnd(20)} ${origins[name as keyof typeof origins]}\n`);
   }
   return 0;
 }

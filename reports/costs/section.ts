@@ -11,6 +11,7 @@ import { withCode } from '../html/view/code.ts';
 import { testReplay } from '../model.ts';
 import { storedReplay } from '../replay-command.ts';
 import { durationText, timestampText, visible } from '../text.ts';
+import { type AdviceItem, adviceItems } from './advice.ts';
 import { coursePlot } from './plot.ts';
 import { type Cell, type CostRow, costHeads, costLegend, costRows } from './table.ts';
 
@@ -31,7 +32,7 @@ export function CostSections({ finding, folder }: Props): unknown {
         <thead><tr>${costHeads.map((head) => html`<th scope="col">${head}</th>`)}</tr></thead>
         <tbody>${rows.map((row) => rowOf(row, anchorOf))}</tbody></table></div>
       <p class="quiet legend">${costLegend(finding.world)} A worst value links to its run.</p>
-      ${plotsOf(result)}${worstRuns(rows, { finding, folder, result, anchorOf })}</section>`;
+      ${result.costs && adviceItems(result.costs).map(adviceOf)}${plotsOf(result)}${worstRuns(rows, { finding, folder, result, anchorOf })}</section>`;
   });
 }
 
@@ -40,6 +41,9 @@ function rowOf({ label, cells }: CostRow, anchorOf: (seed: number) => string): u
     html`<td class=${isLoss ? 'number loss' : 'number'}>${worst ? html`<a href=${`#${anchorOf(worst.seed)}`}>${text}</a>` : text}${margin && html` <small>${margin}</small>`}</td>`;
   return html`<tr><th scope="row">${withCode(visible(label))}</th>${cells.map(cellOf)}</tr>`;
 }
+
+const adviceOf = ({ heading, paragraphs }: AdviceItem): unknown =>
+  html`<h3>${withCode(heading)}</h3><ul>${paragraphs.map((text) => html`<li>${withCode(text)}</li>`)}</ul>`;
 
 function plotsOf({ search, shown }: TestResult): unknown {
   const runs = (search?.worst ?? [shown ?? []].flat()).filter(({ course }) => course !== undefined);

@@ -4,6 +4,7 @@ import { counted } from '../../harness/core/measure/format.ts';
 import type { Finding } from '../../targets/catalogue/results.ts';
 import { wrap } from '../terminal/wrap.ts';
 import { visible } from '../text.ts';
+import { adviceItems } from './advice.ts';
 import { type Cell, type CostRow, costRows, costsOfServices, type ServiceCosts } from './table.ts';
 
 const shortRows = 8;
@@ -25,7 +26,16 @@ function linesOf({ target, world, costs }: ServiceCosts, isVerbose: boolean): st
     `What each fault cost ${visible(target)}`,
     ...aligned([heads, ...rows.map(cellsOf)]),
     ...wrap('  ', legend, 98),
+    ...adviceLines(target, costs),
   ];
+}
+
+function adviceLines(target: string, costs: ServiceCosts['costs']): string[] {
+  const lines = adviceItems(costs).flatMap(({ heading, paragraphs }) => [
+    ...wrap('  ', heading, 98),
+    ...paragraphs.flatMap((paragraph) => wrap('    - ', paragraph, 98)),
+  ]);
+  return lines.length === 0 ? [] : ['', `What governs that in ${visible(target)}`, ...lines];
 }
 
 function cellsOf({ label, cells }: CostRow): string[] {

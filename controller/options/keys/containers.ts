@@ -104,6 +104,8 @@ const container = shapeOf<SystemContainer>({
   after: 0,
   conditions: 0,
   once: 0,
+  mayFail: 0,
+  isRecreatedByCompose: 0,
   restart: restartPolicy,
   stopSignal: 0,
   stopTimeout: 0,

@@ -42,6 +42,8 @@ export function labelOfCause(cause: Cause, leader: Costs['leaderName']): string 
       const predicate = (isSingle ? one : several) ?? `${isSingle ? 'meets' : 'meet'} \`${nemesis}\``;
       return role === 'none' ? `\`${nemesis}\`` : `${subjectOf(role, leader, group)} ${predicate}`;
     }
+    case 'named':
+      return cause.title;
     case 'hook':
       return `\`${cause.action}\` is called`;
     case 'overlap':

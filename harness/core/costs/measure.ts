@@ -16,6 +16,7 @@ import { type Culprit, culpritOfStaleRead, culpritsOfLosses } from './misses.ts'
 import {
   type Access,
   addRows,
+  type Cause,
   type Costs,
   type CostView,
   type FaultCost,
@@ -61,8 +62,10 @@ export function costsOf(run: MeasuredRun): Costs {
   const [ofWrites, ofReads] = [servicesOf(writes, incidents, seed), servicesOf(reads, incidents, seed)];
   const [lostBy, staleBy] = [talliesOf(lost, seed), talliesOf(stale, seed)];
   const topology = { nodes, groups, leaderAt: leadersIn(history, view) };
+  const causeOfIncident = ({ faults, from }: Incident): Cause =>
+    view.causeAt?.(history, from) ?? causeOf(faults, topology);
   const rowOf = (culprit: Culprit): FaultCost => ({
-    cause: typeof culprit === 'string' ? { kind: culprit } : causeOf(culprit.faults, topology),
+    cause: typeof culprit === 'string' ? { kind: culprit } : causeOfIncident(culprit),
     times: typeof culprit === 'string' ? 0 : 1,
     lostWrites: lostBy(culprit),
     staleReads: staleBy(culprit),
@@ -70,7 +73,13 @@ export function costsOf(run: MeasuredRun): Costs {
     reads: ofReads(culprit),
   });
   const culprits: Culprit[] = ['none', ...incidents, ...(lost.includes('unknown') ? (['unknown'] as const) : [])];
-  return { leaderName: view.primariesIn === undefined ? 'leader' : 'primary', rows: addRows(culprits.map(rowOf)) };
+  const { leaderName = view.primariesIn === undefined ? 'leader' : 'primary' } = view;
+  return { leaderName, rows: addRows(culprits.map(rowOf)).map((row) => withAdvice(row, view)) };
+}
+
+function withAdvice(row: FaultCost, { adviceOn }: CostView): FaultCost {
+  const advice = adviceOn?.(row) ?? [];
+  return advice.length === 0 ? row : { ...row, advice };
 }
 
 function trafficOf(access: Access, faults: readonly Fault[], { history, view, clientNodes }: MeasuredRun): Traffic {

@@ -4,6 +4,7 @@ import type { History, Nanos, NodeId, Operation } from '../model/types.ts';
 import { addCounts } from '../search/coverage.ts';
 import { defined } from '../util/defined.ts';
 import { groupsOf } from '../util/groups.ts';
+import { type Advice, addAdvice } from './advice.ts';
 import type { Histogram } from './histogram.ts';
 
 export interface Costs {
@@ -20,9 +21,13 @@ export interface FaultCost {
   readonly staleReads: Tally;
   readonly writes: Service;
   readonly reads: Service;
+  /** What governs its losses and long outages. Only for the databases of a Compose file. */
+  readonly advice?: readonly Advice[];
 }
 
 export type Cause =
+  /** The test has named the fault, because its nemeses do not tell it from others. */
+  | { readonly kind: 'named'; readonly name: string; readonly title: string }
   /** `group` is set if the nodes are all in one that does not keep the data. */
   | { readonly kind: 'fault'; readonly nemesis: string; readonly role: HitRole; readonly group?: string }
   | { readonly kind: 'hook'; readonly action: string }
@@ -79,6 +84,11 @@ export interface CostView {
   readonly copyRead?: string;
   /** The hooks that only end an outage, such as a promotion. They belong to the fault. Default: none. */
   readonly remedies?: readonly string[];
+  /** Default: `primary` with `primariesIn`, or else `leader`. */
+  readonly leaderName?: Costs['leaderName'];
+  /** That of the incident which began at this time. Default: its nemeses and nodes tell it. */
+  causeAt?(history: History, at: Nanos): Cause | undefined;
+  adviceOn?(row: FaultCost): readonly Advice[];
 }
 
 /** Acknowledged writes that reads have missed, whether or not a promise allows that. */
@@ -116,6 +126,7 @@ const addRow = (a: FaultCost, b: FaultCost): FaultCost => ({
   staleReads: addTallies(a.staleReads, b.staleReads),
   writes: addServices(a.writes, b.writes),
   reads: addServices(a.reads, b.reads),
+  ...((a.advice ?? b.advice) && { advice: addAdvice(a.advice, b.advice) }),
 });
 
 const addTallies = (a: Tally, b: Tally): Tally => ({

@@ -12,6 +12,7 @@ import type { Pattern, Sabotage } from './pattern.ts';
 import type { ContainerChanges, SystemContainer } from './stack/container.ts';
 import type { Reach } from './stack/discovery.ts';
 import type { DockerRedirect, RedirectOptions } from './stack/docker-calls.ts';
+import type { Examiner } from './stack/examination.ts';
 import type { OwnContainer, OwnFolder } from './stack/own-container.ts';
 import type { ServiceProgram } from './stack/service-program.ts';
 import type { ResolvedStub, Stubs } from './stack/stub.ts';
@@ -75,6 +76,8 @@ export interface RunningStack {
   learnSecret(value: string): void;
   /** Runs a command in a container, and resolves to its standard output. Rejects unless it exits with 0. Containers only. */
   exec?(container: string, command: readonly string[], timeoutMs: number): Promise<string>;
+  /** Containers only. */
+  readonly examiner?: Examiner;
   /** The handle through which a container's data is rewound. Containers only. */
   own?(container: NodeId): OwnContainer | undefined;
   /** The handles through which the files of these containers are rewound. Containers only. */

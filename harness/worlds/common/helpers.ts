@@ -50,6 +50,12 @@ function refuse(target: string, problem: string, hint: string): never {
 export const mayFinish = ({ once, dockerDefaults }: Pick<SystemContainer, 'once' | 'dockerDefaults'>): boolean =>
   once === true || dockerDefaults === true;
 
+/** Whether the run can go on after a helper has exited for good. */
+export const mayExitWith = (
+  code: number,
+  setting: Pick<SystemContainer, 'once' | 'dockerDefaults' | 'mayFail'>,
+): boolean => setting.mayFail === true || (code === 0 && mayFinish(setting));
+
 /** A run cannot be checked once a helper has exited. */
 export const helperExitError = (target: string, id: string, how: string, lastOutput: string): HarnessError =>
   new HarnessError({

@@ -180,6 +180,8 @@ async function perform(request: Answered): Promise<Omit<AgentReply, 'id'>> {
       return { connections: await faults.connections(request.node, request.port) };
     case 'listeners':
       return { listeners: await faults.listeners(request.container) };
+    case 'examine-container':
+      return { inside: await faults.examineContainer(request.container) };
     case 'disk':
       return { device: await faults.disk(request.node, request.megabytes, request.files) };
     case 'power-cut':

@@ -3,7 +3,7 @@
 import type { System } from '#harness/core/model/target';
 import { defineTarget } from '../../catalogue/define.ts';
 import { image, mariadb, mariadbd, withoutSnapshotIsolation } from '../mariadb/patterns.ts';
-import { family, folder, lostUpdate, port, replicasConverge, servers } from '../mysql/family.ts';
+import { family, folder, lostUpdate, port, replicasConverge, servers } from '../mysql/flavor.ts';
 import { staleValue, weakness } from '../parts/define.ts';
 import { lightLoad } from '../parts/scenarios.ts';
 import { fromTemplate, script } from '../parts/shell.ts';

@@ -8,14 +8,15 @@
 import type * as Library from '@platformatic/kafka';
 import type * as Protocol from '@platformatic/kafka/apis';
 import type { NodeId } from '#harness/core/model/types';
-import { installOf, load, withTimeout } from '../parts/library.ts';
+import { defined } from '#harness/core/util/defined';
+import type { Port } from '#harness/databases/family';
+import { portOf } from '#harness/databases/wire';
+import { load, withTimeout } from '../parts/library.ts';
 import type { Session } from '../parts/session-client.ts';
 
-const name = '@platformatic/kafka';
+export const name = '@platformatic/kafka';
 /** Version 1 lacks this entry point. */
-const protocolName = `${name}/apis`;
-
-export const install = installOf(protocolName, `${name}@2`);
+export const protocolName = `${name}/apis`;
 
 let loaded: { readonly library: typeof Library; readonly protocol: typeof Protocol } | undefined;
 const modules = (): NonNullable<typeof loaded> => (loaded ??= { library: load(name), protocol: load(protocolName) });
@@ -38,18 +39,22 @@ export type Brokers = (node: NodeId) => Promise<Broker>;
 /** An error response from a broker. The message is the protocol's error name, such as `NOT_ENOUGH_REPLICAS`. */
 export class BrokerError extends Error {}
 
-export const isBrokerError = (error: unknown, name: string): boolean =>
-  error instanceof BrokerError && error.message === name;
+/** @param name Default: any. */
+export const isBrokerError = (error: unknown, name?: string): boolean =>
+  error instanceof BrokerError && (name === undefined || error.message === name);
 
-/** Connects to `host:port`. Rejects if the broker does not accept the connection in time. */
-export async function connect(address: string): Promise<Broker> {
+/** Rejects if the broker does not accept the connection in time. @param address `host:port`, or a port that may want TLS */
+export async function connect(address: string | Port, sasl?: Library.SASLOptions): Promise<Broker> {
   const { Connection, ResponseError } = library();
-  const [host = '', port] = address.split(':');
-  const connection = new Connection('pitchpole', { connectTimeout: timeoutMs });
+  const { host, port, tls } = portOf(address);
+  const connection = new Connection('pitchpole', { connectTimeout: timeoutMs, ...defined({ tls, sasl }) });
   // Errors reach the caller as rejections. Without a listener, this event would crash the process.
   connection.on('error', () => {});
-  await connection.connect(host, Number(port));
   const end = (): void => void connection.socket.destroy();
+  await Promise.resolve(connection.connect(host, port)).catch((error: unknown) => {
+    end();
+    throw error;
+  });
   return {
     async request({ api }, ...args) {
       try {

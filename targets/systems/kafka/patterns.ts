@@ -13,7 +13,6 @@ import { allOfRole, clockJumps, faultsInTurn } from '../parts/scenarios.ts';
 import { appendClient, logClient, publishClient } from './client.ts';
 import { leads, system } from './cluster.ts';
 import { configuration } from './configuration/index.ts';
-import { install } from './connection.ts';
 
 const appendOptions = { readShare: 0.02, operationsPerKey: 1000, linearizable: false };
 
@@ -293,7 +292,6 @@ const consistency = definePattern({
 export const kafka = defineTarget({
   name: 'kafka',
   kind: 'system',
-  install,
   worlds: ['docker'],
   roles: allOfRole('broker'),
   defaultNodes: 3,

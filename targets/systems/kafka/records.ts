@@ -46,6 +46,8 @@ export interface FetchOptions {
   readonly partition: number;
   /** `isolation.level=read_committed` */
   readonly committedOnly: boolean;
+  /** Default: that of the built-in patterns. */
+  readonly topic?: string;
 }
 
 export interface Fetched {
@@ -59,7 +61,7 @@ const maxBytes = 1024 * 1024;
 /** Fetches from the given broker, whether it is the leader or a follower. */
 export async function fetchFrom(
   { request }: Broker,
-  { partition, committedOnly }: FetchOptions,
+  { partition, committedOnly, topic: topicId = topic }: FetchOptions,
   from: number,
   waitMs = 0,
 ): Promise<Fetched> {
@@ -70,7 +72,7 @@ export async function fetchFrom(
     lastFetchedEpoch: -1,
     partitionMaxBytes: maxBytes,
   };
-  const wanted = [{ topicId: topic, partitions: [position] }];
+  const wanted = [{ topicId, partitions: [position] }];
   const noSession = [0, -1] as const;
   const { responses } = await request(
     protocol().fetchV12,

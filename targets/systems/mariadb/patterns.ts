@@ -13,7 +13,7 @@ import {
   serverOptions,
   servers,
   setUp,
-} from '../mysql/family.ts';
+} from '../mysql/flavor.ts';
 import { fromTemplate, script, writeFile } from '../parts/shell.ts';
 
 const small = '--no-defaults --user=nobody --innodb-buffer-pool-size=32M --innodb-log-file-size=8M';

@@ -1,7 +1,7 @@
 /** The `mysql` target: a primary and replicas with GTID replication. */
 import { defineTarget } from '../../catalogue/define.ts';
 import { configuration } from './configuration/index.ts';
-import { family, lostUpdate, replicasConverge } from './family.ts';
+import { family, lostUpdate, replicasConverge } from './flavor.ts';
 import { system } from './server.ts';
 
 export const mysql = defineTarget({

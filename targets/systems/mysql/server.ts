@@ -1,7 +1,7 @@
 /** Starts a MySQL primary and its replicas, with GTID replication. The server comes from conda-forge. */
 import type { System } from '#harness/core/model/target';
 import { fromTemplate, script, writeFile } from '../parts/shell.ts';
-import { folder, port, replicationOptions, serverOptions, servers, setUp } from './family.ts';
+import { folder, port, replicationOptions, serverOptions, servers, setUp } from './flavor.ts';
 
 export const program = '/opt/mysql/conda/bin/mysqld';
 const mysqld = `${program} --no-defaults --user=root --innodb-buffer-pool-size=32M --innodb-redo-log-capacity=8M`;

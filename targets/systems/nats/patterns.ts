@@ -8,11 +8,10 @@ import type { System } from '#harness/core/model/target';
 import { defineTarget } from '../../catalogue/define.ts';
 import { killAll } from '../parts/crashes.ts';
 import { realSystem, reportedLeader, weakness } from '../parts/define.ts';
-import { installOf } from '../parts/library.ts';
 import { allOfRole, between, lightLoad, underMixedFaults } from '../parts/scenarios.ts';
 import { withSession } from '../parts/session-client.ts';
 import { script, writeFile } from '../parts/shell.ts';
-import { connect, library, streamClient } from './client.ts';
+import { connect, streamClient } from './client.ts';
 
 const withConnection = withSession(connect);
 
@@ -94,7 +93,6 @@ const powerFailure = weakness('nats/power-failure', {
 export const nats = defineTarget({
   ...realSystem,
   name: 'nats',
-  install: installOf(library),
   roles: allOfRole('server'),
   defaultNodes: 3,
   reference: { syncInterval: 'always' },

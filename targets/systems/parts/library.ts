@@ -1,6 +1,6 @@
 /**
- * Loads a system's client library on first use. These libraries are not dependencies of pitchpole, so they are resolved
- * from the current project first, and then from pitchpole's own installation.
+ * Loads a system's client library on first use. One that comes with pitchpole is taken from there, because the project may have
+ * another version of it. Any other is taken from the project.
  */
 
 // A named import of `createRequire` would clash with the banner of the container bundle.
@@ -10,10 +10,8 @@ import { cwd } from 'node:process';
 import { pathToFileURL } from 'node:url';
 
 /** Implements `Target.install`: returns the install command if the library is missing. */
-export const installOf =
-  (name: string, toInstall = name) =>
-  (): string | undefined =>
-    requireFrom(name) === undefined ? `npm install --save-dev ${toInstall}` : undefined;
+export const installOf = (name: string) => (): string | undefined =>
+  requireFrom(name) === undefined ? `npm install --save-dev ${name}` : undefined;
 
 export function load<T>(name: string): T {
   const require = requireFrom(name);
@@ -21,8 +19,10 @@ export function load<T>(name: string): T {
   return require(name) as T;
 }
 
+export const pathOf = (name: string): string => requireFrom(name)?.resolve(name) ?? name;
+
 function requireFrom(name: string): NodeJS.Require | undefined {
-  const bases = [pathToFileURL(join(cwd(), 'node.js')).href, import.meta.url];
+  const bases = [import.meta.url, pathToFileURL(join(cwd(), 'node.js')).href];
   return bases
     .map((base) => nodeModule.createRequire(base))
     .find((require) => {

@@ -1,6 +1,7 @@
 /** A TCP connection with one request in flight, for protocols that are simple enough to need no library. */
 import { once } from 'node:events';
-import { connect } from 'node:net';
+import type { Port } from '#harness/databases/family';
+import { connectTo, portOf } from '#harness/databases/wire';
 import { withTimeout } from './library.ts';
 import type { Session } from './session-client.ts';
 
@@ -12,11 +13,9 @@ export interface Socket extends Session {
   exchange(request: Uint8Array | string, isComplete: (received: Buffer) => boolean): Promise<Buffer>;
 }
 
-export async function openSocket(address: string, timeoutMs = 2000): Promise<Socket> {
-  const [host = '', port] = address.split(':');
-  const socket = connect({ host, port: Number(port), noDelay: true }).unref();
-  // Errors reach the caller through the iterator.
-  socket.on('error', () => {});
+/** @param address `host:port`, or a port that may want TLS */
+export async function openSocket(address: string | Port, timeoutMs = 2000): Promise<Socket> {
+  const socket = connectTo(portOf(address)).unref();
   const chunks: AsyncIterator<Buffer> = socket[Symbol.asyncIterator]();
   const closeOnError = <T>(promise: Promise<T>): Promise<T> =>
     withTimeout(promise, timeoutMs).catch((error: unknown) => {

@@ -5,11 +5,9 @@ import { milliseconds, seconds } from '#harness/core/model/define';
 import type { Scenario } from '#harness/core/model/target';
 import { defineFlaw, definePattern, defineTarget } from '../../catalogue/define.ts';
 import { killAll } from '../parts/crashes.ts';
-import { installOf } from '../parts/library.ts';
 import { allOfRole } from '../parts/scenarios.ts';
 import { registerClient, setClient, transactionClient } from '../postgres/client.ts';
 import { leads } from '../postgres/cluster.ts';
-import { library } from '../postgres/connection.ts';
 import { system } from './cluster.ts';
 
 /** Longer than an etcd election plus the leader's lease. */
@@ -115,7 +113,6 @@ const consistency = definePattern({
 export const patroni = defineTarget({
   name: 'patroni',
   kind: 'system',
-  install: installOf(library),
   worlds: ['docker'],
   roles: allOfRole('server'),
   defaultNodes: 3,

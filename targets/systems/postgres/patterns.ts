@@ -8,12 +8,10 @@ import { milliseconds, seconds } from '#harness/core/model/define';
 import type { Scenario } from '#harness/core/model/target';
 import { defineFlaw, definePattern, defineTarget } from '../../catalogue/define.ts';
 import { killAll } from '../parts/crashes.ts';
-import { installOf } from '../parts/library.ts';
 import { allOfRole, clockJumps, faultsInTurn } from '../parts/scenarios.ts';
 import { registerClient, setClient, transactionClient } from './client.ts';
 import { leads, system } from './cluster.ts';
 import { configuration } from './configuration/index.ts';
-import { library } from './connection.ts';
 import { failover } from './failover.ts';
 import { readsAtStandby } from './workloads.ts';
 
@@ -226,7 +224,6 @@ const consistency = definePattern({
 export const postgres = defineTarget({
   name: 'postgres',
   kind: 'system',
-  install: installOf(library),
   worlds: ['docker'],
   roles: allOfRole('server'),
   defaultNodes: 3,

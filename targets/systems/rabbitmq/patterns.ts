@@ -5,11 +5,11 @@ import type { System } from '#harness/core/model/target';
 import { defineTarget } from '../../catalogue/define.ts';
 import { killAll } from '../parts/crashes.ts';
 import { realSystem, weakness } from '../parts/define.ts';
-import { installOf, withTimeout } from '../parts/library.ts';
+import { withTimeout } from '../parts/library.ts';
 import { allOfRole, between, isolating, lightLoad, underMixedFaults } from '../parts/scenarios.ts';
 import { withSession } from '../parts/session-client.ts';
 import { optionLines, script, writeFile } from '../parts/shell.ts';
-import { connect, library, queue, queueClient, user } from './client.ts';
+import { connect, queue, queueClient, user } from './client.ts';
 
 const withConnection = withSession(connect);
 
@@ -96,7 +96,6 @@ const splitBrain = weakness('rabbitmq/split-brain', {
 export const rabbitmq = defineTarget({
   ...realSystem,
   name: 'rabbitmq',
-  install: installOf(library),
   roles: allOfRole('broker'),
   defaultNodes: 3,
   reference: { queueType: 'quorum', partitionHandling: 'autoheal' },

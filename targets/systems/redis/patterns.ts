@@ -8,11 +8,9 @@ import { milliseconds, seconds } from '#harness/core/model/define';
 import type { FaultRule, Scenario } from '#harness/core/model/target';
 import { defineFlaw, definePattern, defineTarget } from '../../catalogue/define.ts';
 import { killAll } from '../parts/crashes.ts';
-import { installOf } from '../parts/library.ts';
 import { allOfRole, clockJumps, faultsInTurn } from '../parts/scenarios.ts';
 import { appendClient, setClient } from './client.ts';
 import { configuration } from './configuration/index.ts';
-import { library } from './connection.ts';
 import { lockClient } from './lock.ts';
 import { kindOf, leads, system } from './server.ts';
 import { lostEntries, streamClient } from './streams.ts';
@@ -251,7 +249,6 @@ const consistency = definePattern({
 export const redis = defineTarget({
   name: 'redis',
   kind: 'system',
-  install: installOf(library),
   label: 'P3',
   worlds: ['docker'],
   roles(count) {

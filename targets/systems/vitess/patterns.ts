@@ -3,7 +3,7 @@
 import { seconds } from '#harness/core/model/define';
 import { defineTarget } from '../../catalogue/define.ts';
 import type { FailurePattern } from '../../catalogue/flaws.ts';
-import { family } from '../mysql/family.ts';
+import { family } from '../mysql/flavor.ts';
 import { killAll } from '../parts/crashes.ts';
 import { weakness } from '../parts/define.ts';
 import { underMixedFaults } from '../parts/scenarios.ts';

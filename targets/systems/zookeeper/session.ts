@@ -3,6 +3,7 @@
  * reconnect on its own. It sends no pings, so the session expires if the client pauses for the session timeout.
  */
 import type { Json } from '#harness/core/model/types';
+import type { Port } from '#harness/databases/family';
 import { openSocket } from '../parts/socket.ts';
 import type { Versioned } from '../parts/versioned.ts';
 
@@ -22,7 +23,7 @@ function encode(field: Field): Buffer {
   return bytes;
 }
 
-export async function openSession(address: string, timeoutMs: number) {
+export async function openSession(address: string | Port, timeoutMs: number) {
   const { exchange, isOpen, end } = await openSocket(address);
   const send = async (...fields: readonly Field[]): Promise<Buffer> => {
     const packet = encode(Buffer.concat(fields.map(encode)));
@@ -31,7 +32,7 @@ export async function openSession(address: string, timeoutMs: number) {
     );
   };
   // Protocol version, last zxid seen (two words), timeout, session ID (two words), password, read-only flag.
-  await send(0, 0, 0, timeoutMs, 0, 0, Buffer.alloc(16), false);
+  const accepted = await send(0, 0, 0, timeoutMs, 0, 0, Buffer.alloc(16), false);
   let sent = 0;
   const request = async (
     operation: keyof typeof operations,
@@ -46,13 +47,15 @@ export async function openSession(address: string, timeoutMs: number) {
   return {
     isOpen,
     end,
+    /** The first bytes of a session's ID are its server's number, and when that has started. */
+    server: accepted.toString('hex', 8, 14),
     sync: () => request('sync', '/'),
     close: () => request('close').finally(end),
     create: async (key: string, value: Json, isEphemeral = false) =>
       (await request('create', `/${key}`, JSON.stringify(value), ...openToAll, Number(isEphemeral))) !== undefined,
-    /** The names of the znodes below the root. */
-    async children(): Promise<readonly string[]> {
-      const body = (await request('getChildren', '/', false)) as Buffer;
+    /** The names of the znodes below this one, if it exists. Default: the root. */
+    async children(key = ''): Promise<readonly string[]> {
+      const body = (await request('getChildren', `/${key}`, false)) ?? Buffer.alloc(0);
       const names: string[] = [];
       for (let at = 4; at < body.length; at += 4 + body.readInt32BE(at))
         names.push(body.toString('utf8', at + 4, at + 4 + body.readInt32BE(at)));

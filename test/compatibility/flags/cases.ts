@@ -33,14 +33,19 @@ export const commands: Readonly<Record<string, string>> = {
   rplc: 'replay locks/generated --seed 1 -w sim',
 };
 
-/** `true` is a switch. The world is a part of each command. */
-export const values: Readonly<Record<Exclude<SettingName, 'world'>, string | true>> = {
+/** `true` is a switch. The world is a part of each command, and `--compose` would replace its tests. */
+export const values: Readonly<Record<Exclude<SettingName, 'world' | 'compose'>, string | true>> = {
   grep: '.',
   scenario: 'generated',
   variant: 'fixed',
   set: 'appendfsync=always',
   lastFailed: true,
   shard: '1/2',
+  writes: 'acks=1',
+  maxLoss: '5s',
+  maxDowntime: '40s',
+  login: 'app:secret',
+  clientCert: 'client.pem',
   duration: '5s',
   rate: '5',
   concurrency: '2',

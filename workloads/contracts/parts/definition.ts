@@ -150,7 +150,15 @@ export interface Need<Promises> {
   isMet(given: Given<Promises>): boolean;
 }
 
-type Tuning = 'workloadOptions' | 'concurrency' | 'rate' | 'settle' | 'leastSuccess';
+type Tuning =
+  | 'workloadOptions'
+  | 'concurrency'
+  | 'rate'
+  | 'settle'
+  | 'leastSuccess'
+  | 'settings'
+  | 'observeEvery'
+  | 'recoverWithin';
 
 /** A scenario for one set of promises. */
 export interface Plan extends Partial<Pick<Scenario, Tuning>> {

@@ -34,6 +34,11 @@ export interface SystemContainer {
   /** The folders that may hold the data. With several, a fault on the data is refused. One overrides the image's volumes. */
   readonly dataFolderCandidates?: readonly string[];
   readonly mounts?: readonly Mount[];
+  /**
+   * A new container is as after `docker compose down` and `up`: the volumes that only its image declares are empty, and without
+   * `hostname` it has another host name. Default: it keeps both.
+   */
+  readonly isRecreatedByCompose?: boolean;
   /** Containers in `after` whose mounts and image volumes this one gets too. They then have no data folder. */
   readonly volumesFrom?: readonly { readonly node: string; readonly writable?: boolean }[];
   /** A user name or id, optionally with a group: `1000:1000`. */
@@ -60,6 +65,8 @@ export interface SystemContainer {
   readonly conditions?: Readonly<Record<string, 'started' | 'healthy'>>;
   /** For helpers: a job, such as a migration. It is ready when it has exited with code 0. */
   readonly once?: boolean;
+  /** For helpers: the run does not need it, so it neither waits until it is ready, nor ends if it exits. Default: false. */
+  readonly mayFail?: boolean;
   /** Restart the container when it exits by itself. Default: never. */
   readonly restart?: RestartPolicy;
   /** The signal that asks the container to stop, such as `SIGINT`. Default: the image's, or SIGTERM. */

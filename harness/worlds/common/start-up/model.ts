@@ -27,7 +27,10 @@ export interface StartClock {
 
 export interface StartingNode {
   readonly id: NodeId;
-  readonly setting: Pick<SystemContainer, 'ports' | 'after' | 'conditions' | 'once' | 'dockerDefaults' | 'healthCheck'>;
+  readonly setting: Pick<
+    SystemContainer,
+    'ports' | 'after' | 'conditions' | 'once' | 'mayFail' | 'dockerDefaults' | 'healthCheck'
+  >;
   readonly isHelper: boolean;
   /** Whether clients send it no requests. `System.ready` and `System.inspect` then do not apply to it. */
   readonly isBehind: boolean;

@@ -72,6 +72,7 @@ export function createReadiness(node: StartingNode, parts: Parts): Readiness {
   }
 
   const untilReady: Readiness['untilReady'] = async (purpose) => {
+    if (node.setting.mayFail === true && purpose === 'run') return;
     if (node.setting.once === true && (node.isHelper || purpose !== 'run')) return untilFinished();
     const ready = node.isBehind || purpose === 'healthy' ? undefined : target.system?.ready;
     const began = clock.now();

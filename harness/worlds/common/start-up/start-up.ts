@@ -87,6 +87,7 @@ export async function untilAssembled(parts: StartUp, nodes: readonly StartingNod
 /** @throws HarnessError if a node that must stay up has exited */
 export async function checkAlive(parts: StartUp, nodes: readonly StartingNode[]): Promise<void> {
   for (const node of nodes) {
+    if (node.setting.mayFail === true) continue;
     if (!node.alive() && !(await hasFinished(node, parts))) throw await exitError(node, parts);
   }
 }

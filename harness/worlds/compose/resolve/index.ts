@@ -62,7 +62,7 @@ export function resolveProject(files: readonly string[], options: ResolveOptions
     environment,
   };
   const flags = projectFlags(request);
-  request.files.forEach(refuseDeepNesting);
+  request.files.forEach(refuseUnusable);
 
   const resolver = options.resolver ?? (environment.PITCHPOLE_COMPOSE === 'built-in' ? 'built-in' : undefined);
   const compose = resolver === 'built-in' ? undefined : findCompose(environment);
@@ -74,8 +74,7 @@ export function resolveProject(files: readonly string[], options: ResolveOptions
   return { ...resolveBuiltIn(request), files: request.files, resolver: 'built-in', flags };
 }
 
-/** Docker Compose would accept more than the code that reads its output. */
-function refuseDeepNesting(file: string): void {
+function refuseUnusable(file: string): void {
   let text: string;
   try {
     text = readFileSync(file, 'utf8');
@@ -83,6 +82,15 @@ function refuseDeepNesting(file: string): void {
     // The resolver says why.
     return;
   }
+  if (/^apiVersion:/m.test(text) && /^kind:/m.test(text)) {
+    const message = `\`${file}\` is a Kubernetes manifest, which pitchpole cannot run.`;
+    throw new HarnessError({
+      code: 'bad-usage',
+      message,
+      hint: 'Give a Compose file with the same images and settings.',
+    });
+  }
+  // Docker Compose would accept more than the code that reads its output.
   if (!isTooDeep(text)) return;
   throw new HarnessError({
     code: 'bad-usage',

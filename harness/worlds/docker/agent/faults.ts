@@ -11,6 +11,7 @@ import { createDiskFaults } from './disk/failing-disks.ts';
 import { imageOf, makeDisk, removeDisk } from './disk/power.ts';
 import { createPowerFaults, type PowerFaults } from './disk/power-faults.ts';
 import { damage, empty, withData } from './disk/storage.ts';
+import { type ExaminedInside, examineInside } from './examination.ts';
 import type { Journal } from './journal.ts';
 import { createLimits } from './limits.ts';
 import { countConnections, findListeners } from './network/connections.ts';
@@ -44,6 +45,7 @@ export interface Faults extends PowerFaults {
   reset(nodes: readonly NodeId[], peers: readonly NodeId[] | undefined): Promise<Evidence>;
   connections(node: NodeId, port: number): Promise<number>;
   listeners(container: string): Promise<readonly OpenPort[]>;
+  examineContainer(container: string): Promise<ExaminedInside>;
   disk(node: NodeId, megabytes: number, files?: number): Promise<string>;
   restarted(node: NodeId): Promise<void>;
   healAll(): Promise<void>;
@@ -152,6 +154,7 @@ export function createFaults({ run, call, journal }: { run: string; call: Engine
       const pid = await mainProcess(call, container);
       return pid === undefined ? [] : findListeners(pid);
     },
+    examineContainer: async (container) => examineInside(await mainProcess(call, container)),
     async disk(node, megabytes, files) {
       const image = imageOf(run, node);
       // The device is not known yet. Cleanup finds it through the image.

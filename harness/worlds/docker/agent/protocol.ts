@@ -21,6 +21,7 @@ import type { FileChange, FolderScan } from '#harness/core/model/stack/own-conta
 import type { Call, Evidence, Nanos, NodeId } from '#harness/core/model/types';
 import type { FileUse } from '#harness/worlds/common/outside-files';
 import type { OpenPort } from '../../common/start-up/model.ts';
+import type { ExaminedInside } from './examination.ts';
 
 /** If the controller is silent for this long, the agent considers it dead and removes the run. */
 export const heartbeatTimeoutMs = 10_000;
@@ -234,6 +235,8 @@ export type AgentRequest =
   | { readonly do: 'connections'; readonly node: NodeId; readonly port: number }
   /** Lists the listening ports of a container, also before it is adopted. */
   | { readonly do: 'listeners'; readonly container: string }
+  /** Lists the processes and connections of a container, also before it is adopted. */
+  | { readonly do: 'examine-container'; readonly container: string }
   /** Resets the nodes' TCP connections to `peers`. Default: all connections. */
   | { readonly do: 'reset'; readonly nodes: readonly NodeId[]; readonly peers?: readonly NodeId[] | undefined }
   /** See `ActiveFault.release`. */
@@ -331,6 +334,7 @@ export interface AgentReply {
   readonly connections?: number;
   readonly processes?: readonly NodeProcess[];
   readonly listeners?: readonly OpenPort[];
+  readonly inside?: ExaminedInside;
   readonly links?: readonly LinkTraffic[] | undefined;
   readonly flushed?: { readonly unanswered: readonly Call[]; readonly missedPackets: number };
   /** The monotonic clock of the engine's host. */

@@ -9,6 +9,7 @@ import { createRandom } from '#harness/core/util/random';
 import { ports } from '../entry/settings.ts';
 import type { ClusterParts } from '../faults/injector.ts';
 import type { ContainerNode } from '../nodes/container-node.ts';
+import { createExaminer } from '../nodes/examiner.ts';
 import { execIn } from '../nodes/exec.ts';
 import { ask } from '../nodes/http.ts';
 import { ownContainer, ownFolders } from '../nodes/own-container.ts';
@@ -52,6 +53,7 @@ export function connectionsTo(
     isDown: (name) => !containersNamed(name).some((container) => container.running()),
     startsOf: (id) => reachable.get(id)?.incarnation() ?? 0,
     atEnd: clientPorts.atEnd,
+    examiner: createExaminer(reachable, agent),
     redirectDocker: (options) =>
       createRedirect([...reachable.values()], { ...options, engine, labels, outside, name: `pitchpole-${run}` }),
     own(name) {

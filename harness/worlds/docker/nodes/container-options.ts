@@ -43,7 +43,8 @@ export function containerOptions(
   return {
     Image: image,
     name: `pitchpole-${run}-${id}`,
-    Hostname: setting.hostname ?? id,
+    // Without one, the engine takes the container's ID.
+    Hostname: setting.hostname ?? (setting.isRecreatedByCompose ? '' : id),
     ...defined({
       platform: setting.platform,
       Cmd: setting.command?.slice(),

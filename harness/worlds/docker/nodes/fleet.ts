@@ -117,7 +117,8 @@ function bindsAfter(binds: readonly Bind[], first: SystemContainer, { mounts = [
 /** It includes the variables of the image. */
 async function environmentOf(container: Docker.Container): Promise<Record<string, string>> {
   const { Config } = await container.inspect();
-  return Object.fromEntries(
-    (Config.Env ?? []).filter((line) => line.includes('=')).map((line) => line.split(/=(.*)/s)),
-  );
+  return variablesIn(Config.Env);
 }
+
+export const variablesIn = (lines: readonly string[] | null): Record<string, string> =>
+  Object.fromEntries((lines ?? []).filter((line) => line.includes('=')).map((line) => line.split(/=(.*)/s)));

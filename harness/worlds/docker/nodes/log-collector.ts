@@ -13,7 +13,7 @@ import { createSecrets } from '#harness/core/secrets/secrets';
 import { traceName } from '#harness/core/trace/trace';
 import type { HarnessError } from '#harness/core/util/errors';
 import { exitEventOf } from '../../common/exit-event.ts';
-import { helperExitError, mayFinish } from '../../common/helpers.ts';
+import { helperExitError, mayExitWith } from '../../common/helpers.ts';
 import { createHeldLog, createNodeLog } from '../../common/node-log.ts';
 import { createTraceRecorder } from '../../common/trace-recorder.ts';
 import { ports } from '../entry/settings.ts';
@@ -83,7 +83,7 @@ export function createLogCollector(
       if (code === lostContainerCode)
         malfunctions.note(`the engine no longer has the container of ${node}`, clock.sinceBegin(at));
       if (node in helpers) {
-        const isExpected = restarts || (code === 0 && mayFinish(setting)) || clock.isOver();
+        const isExpected = restarts || mayExitWith(code, setting) || clock.isOver();
         if (!isExpected) failure ??= helperExitError(target.name, node, 'unexpectedly', lastOutput);
         clock.act();
         return;

@@ -32,7 +32,8 @@ export function completeMounts(id: NodeId, setting: SystemContainer, imageVolume
   const candidates = setting.dataFolderCandidates ?? dataCandidates(given, unmounted);
   const dataFolder = candidates.length === 1 ? candidates[0] : undefined;
   // Named, so that they keep their content when an upgrade replaces the container.
-  const others = [...unmounted, ...(given !== undefined && isFree(given) ? [given] : [])]
+  const kept = setting.isRecreatedByCompose === true ? [] : unmounted;
+  const others = [...kept, ...(given !== undefined && isFree(given) ? [given] : [])]
     .filter((folder) => folder !== dataFolder)
     .map((to, index) => ({ volume: `${id}.image-${index}`, to }));
   const dataFolderCandidates = candidates.length > 1 ? candidates : undefined;

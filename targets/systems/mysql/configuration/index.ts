@@ -9,7 +9,7 @@ import { allOfRole } from '../../parts/scenarios.ts';
 import { reasons, withContainers } from '../../parts/settings.ts';
 import { fromTemplate, script, writeFile } from '../../parts/shell.ts';
 import { clients } from '../client.ts';
-import { folder, port } from '../family.ts';
+import { folder, port } from '../flavor.ts';
 import { program, system } from '../server.ts';
 import { adaptSemisync, adaptServer, setVariable } from './adapt.ts';
 import { control, detachReplicas, primaryClient } from './failover.ts';

@@ -1,4 +1,3 @@
-/** The guide's test covers a single server that loses writes: test/docs/guides/test-a-configuration.release.test.ts. */
 import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -23,6 +22,16 @@ test('the durable example passes, and its stored run can be reported and replaye
     out: expect.stringContaining('lost-write'),
     err: expect.stringContaining('The configuration files have changed'),
   });
+});
+
+test('a later line overrides an earlier one and loses writes, unless --set overrides both', async () => {
+  const folder = folderWith({ 'redis.conf': 'appendonly yes\nappendfsync always\nappendfsync everysec\n' });
+  expect(await runConfiguration(folder, 'redis', ...withFile)).toMatchObject({
+    code: 1,
+    outcomes: { 'power-loss': 'violated' },
+  });
+  const changed = await runConfiguration(folder, 'redis', ...withFile, '--set', 'appendfsync=always');
+  expect(changed).toMatchObject({ code: 0, outcomes: { 'power-loss': 'held' } });
 });
 
 test.each([

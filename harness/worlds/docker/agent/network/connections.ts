@@ -25,17 +25,25 @@ export const findListeners = (pid: number): OpenPort[] =>
 /** The address of the engine's DNS server, which listens in every container. */
 const nameServer = '0B00007F';
 
+/** The ports on which other containers can connect, by the name that a descriptor of each socket has in `/proc`. */
+export function findListeningSockets(pid: number): Map<string, number> {
+  const sockets = ['tcp', 'tcp6'].flatMap((table) => socketsIn(readTable(`/proc/${pid}/net/${table}`)));
+  return new Map(sockets.filter(({ local }) => !local).map(({ inode, port }) => [`socket:[${inode}]`, port]));
+}
+
+export const listenersIn = (table: string): OpenPort[] => socketsIn(table).map(({ port, local }) => ({ port, local }));
+
 /** State 0A is LISTEN. Addresses are little-endian 4-byte words. */
-export function listenersIn(table: string): OpenPort[] {
+function socketsIn(table: string): (OpenPort & { readonly inode: string })[] {
   return table
     .split('\n')
     .slice(1)
     .map((line) => line.trim().split(/\s+/))
-    .flatMap(([, place = '', , state]) => {
+    .flatMap(([, place = '', , state, ...rest]) => {
       const [address = '', port = ''] = place.split(':');
       if (state !== '0A' || address === nameServer) return [];
       const isLocal = /^([0-9A-F]{6}7F|0{24}01000000|0{16}FFFF0000[0-9A-F]{6}7F)$/.test(address);
-      return [{ port: Number.parseInt(port, 16), local: isLocal }];
+      return [{ port: Number.parseInt(port, 16), local: isLocal, inode: rest[5] ?? '' }];
     });
 }
 

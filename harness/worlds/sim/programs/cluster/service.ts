@@ -11,7 +11,7 @@ import type { WorldOptions } from '#harness/core/model/world';
 import type { SelfCheckCollector } from '#harness/core/self-checks/collector';
 import { memoryLimitOf } from '#harness/worlds/common/container-memory';
 import { crashWhileStopping, exitEventOf, forcedStop, processCrashOf } from '#harness/worlds/common/exit-event';
-import { helperExitError, mayFinish } from '#harness/worlds/common/helpers';
+import { helperExitError, mayExitWith } from '#harness/worlds/common/helpers';
 import { RecentOutput } from '#harness/worlds/common/last-output';
 import { createRestartPolicy, policyOf } from '#harness/worlds/common/restart-policy';
 import type { StartingNode } from '#harness/worlds/common/start-up/model';
@@ -82,7 +82,7 @@ export function createService(id: NodeId, deployed: DeployedProgram, parts: Serv
       const exit = { code, lastOutput: lastOutput(), restarts, isStartingUp, isUncaught };
       const event = exitEventOf({ ...exit, crashFunction: recent.crashFunction(), talksTo: partners() });
       recorder.event({ at: clients.now(), node: id, ...event });
-    } else if (!isStartingUp && !restarts && !(code === 0 && mayFinish(settings))) {
+    } else if (!isStartingUp && !restarts && !mayExitWith(code, settings)) {
       kernel.loop.fail(helperExitError(target.name, id, 'unexpectedly', lastOutput()));
     }
   };

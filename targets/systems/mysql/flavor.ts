@@ -6,16 +6,14 @@ import type { NodeId, VariantSettings } from '#harness/core/model/types';
 import type { FailurePattern } from '../../catalogue/flaws.ts';
 import { killAll } from '../parts/crashes.ts';
 import { realSystem, weakness } from '../parts/define.ts';
-import { installOf } from '../parts/library.ts';
 import { allOfRole, lightLoad, underMixedFaults } from '../parts/scenarios.ts';
-import { clients, library, queryOnce, tables } from './client.ts';
+import { clients, queryOnce, tables } from './client.ts';
 
 export const port = 3306;
 export const folder = '/data/mysql';
 
 export const family = {
   ...realSystem,
-  install: installOf(library),
   roles: allOfRole('server'),
   defaultNodes: 3,
   clients,

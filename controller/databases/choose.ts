@@ -1,0 +1,82 @@
+/** Decides whether a command is about the databases of a stack. Nothing else is loaded unless it is. */
+
+import { dirname, resolve } from 'node:path';
+import { pick } from 'es-toolkit';
+import type { Context } from '../context.ts';
+import { filterNames, type Project } from '../lookup.ts';
+import { type ResolvedSettings, resolveSettings } from '../options/options.ts';
+import { databaseRows } from './options.ts';
+import type { Source } from './source.ts';
+
+/** The built-in systems whose containers form a cluster by themselves, so that they can be searched as a Compose file can. */
+const searchedSystems = ['etcd', 'consul', 'zookeeper', 'nats'];
+
+const patternOfDatabase =
+  /^[a-z\d-]+\/(restart|leader-dies|leader-cut-off|promoted-restarts|follower-cut-off|coordinators-lost|power-loss|recreate|generated)$/;
+
+/**
+ * Starts the stack to find its databases, if the command needs them.
+ *
+ * @param names the targets and patterns that the command will look up. None stands for all that it would run by default.
+ */
+export async function withDatabases(
+  context: Context,
+  project: Project,
+  names: readonly string[],
+  resolved: ResolvedSettings,
+): Promise<Project> {
+  const source = await sourceFor(context, project, names, resolved);
+  if (source === undefined) return project;
+  return (await import('./project.ts')).projectWithDatabases(context, project, source, resolved);
+}
+
+/** The same for a command that repeats a run of this pattern, and so has only some of the flags of `run`. */
+export function withDatabaseOf(
+  context: Context,
+  project: Project,
+  pattern: string | undefined,
+  flags: object,
+): Promise<Project> {
+  const own = pick(flags as Record<string, unknown>, ['world', 'allowAddress', ...Object.keys(databaseRows)]);
+  const resolved = resolveSettings(own, context.variables, { ...project.config });
+  const isKnown = pattern === undefined || filterNames(project.registry).includes(pattern);
+  return isKnown && resolved.origins.compose !== 'flag'
+    ? Promise.resolve(project)
+    : withDatabases(context, project, pattern === undefined ? [] : [pattern], resolved);
+}
+
+async function sourceFor(
+  context: Context,
+  project: Project,
+  names: readonly string[],
+  resolved: ResolvedSettings,
+): Promise<Source | undefined> {
+  const { settings, origins } = resolved;
+  const { registry, config, configFile } = project;
+  const files = composeFilesOf(context, project, resolved);
+  if (origins.compose === 'flag') return { files };
+  const isOwn = (name: string): boolean =>
+    (config.targets ?? []).some((target) => `${name}/`.startsWith(`${target.name}/`));
+  const [first = '', second] = names;
+  const known = filterNames(registry);
+  if (files.length > 0) return names.length > 0 && names.every(isOwn) ? undefined : { files };
+  if (names.some(isOwn)) return undefined;
+  const system = searchedSystems.find(
+    (name) => name in registry.targets && [name, `${name}/generated`].includes(first),
+  );
+  if (system === first && second === undefined && origins.search === 'flag') return { system };
+  const isDefault = names.length === 0 && configFile === undefined && settings.grep === undefined;
+  if (!isDefault && !names.some((name) => !known.includes(name) && patternOfDatabase.test(name))) return undefined;
+  const { findComposeFiles } = await import('../../harness/worlds/compose/find-files.ts');
+  return findComposeFiles(context.folder, context.variables) ?? (system === undefined ? undefined : { system });
+}
+
+/** The value of `compose`. In the config file, it is relative to that. */
+export function composeFilesOf(
+  { folder }: Context,
+  { configFile }: Project,
+  { settings, origins }: ResolvedSettings,
+): string[] {
+  const base = origins.compose === 'config' && configFile !== undefined ? dirname(configFile) : folder;
+  return (settings.compose ?? []).map((file) => resolve(base, file));
+}

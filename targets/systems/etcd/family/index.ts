@@ -1,0 +1,108 @@
+/** etcd, through the JSON gateway on its client port. */
+import { milliseconds } from '#harness/core/model/define';
+import type { Description, Endpoint, Family, Instance, Plan } from '#harness/databases/family';
+import { askHttp } from '#harness/databases/wire';
+import {
+  foldersOpenIn,
+  gapOfCount,
+  priceOfHaste,
+  priceOfSync,
+  remedyIf,
+  tooFewVoters,
+  using,
+  valueInFiles,
+  votingAmong,
+} from '../../parts/family.ts';
+import { connect, open, ownRange, type Status } from './session.ts';
+
+interface Facts {
+  readonly hasLeader: boolean;
+  readonly size: number;
+}
+
+export const etcd: Family<Facts> = {
+  name: 'etcd',
+  title: 'etcd',
+  protocols: {
+    etcd: {
+      usualPorts: [2379],
+      // The port for its peers has a version too, but no gateway.
+      answers: async (port) =>
+        /"cluster_id"|etcdserver: |CommonName of client/.test(
+          (await askHttp(port, 'POST', '/v3/maintenance/status', '{}'))?.text ?? '',
+        ),
+    },
+  },
+  drivers: [],
+  usualUsers: ['', 'root'],
+  writeOptions: {},
+  dataSetting: 'data-dir',
+  describe,
+  findGap(members) {
+    const leaderless = members.find(({ facts }) => !facts.hasLeader);
+    return leaderless ? `${leaderless.node} knows no leader` : gapOfCount(members, members[0]?.facts.size ?? 0);
+  },
+  connect,
+  dataFoldersOf: (server) => foldersOpenIn(server, /^(.*)\/member\/snap\/db$/),
+  plan,
+};
+
+function describe(endpoint: Endpoint): Promise<Description<Facts>> {
+  return using(
+    open(endpoint),
+    (gateway) => gateway.close(),
+    async ({ post }) => {
+      await post('kv/range', { ...ownRange, count_only: true, serializable: true });
+      const { header, version, leader } = await post<Status>('maintenance/status', {});
+      const { members } = await post<{ members: readonly unknown[] }>('cluster/member/list', {});
+      return {
+        product: `etcd ${version}`,
+        kind: 'member',
+        // Two servers with the default URLs have the same IDs.
+        id: members.length === 1 ? `${header.member_id} ${JSON.stringify(members)}` : header.member_id,
+        clusterKeys: members.length === 1 ? [] : [header.cluster_id],
+        takesWrites: true,
+        facts: { hasLeader: leader !== undefined, size: members.length },
+      };
+    },
+  );
+}
+
+function plan(members: readonly Instance<Facts>[]): Plan {
+  const timeout = optionOf(members[0] as Instance<Facts>, 'election-timeout') ?? '1000';
+  const skipsSyncs = members.some((member) => /^(true|t|1)$/i.test(optionOf(member, 'unsafe-no-fsync') ?? ''));
+  return {
+    // A member waits up to twice its timeout.
+    ...votingAmong(members, milliseconds(2 * Number(timeout))),
+    hasCopies: members.length > 1,
+    writing: 'one key with each `put`',
+    advice: {
+      power: remedyIf(skipsSyncs, {
+        setting: { name: 'unsafe-no-fsync', value: 'true' },
+        remedy: 'Remove it.',
+        price: priceOfSync,
+      }),
+      detection:
+        members.length === 2
+          ? [tooFewVoters]
+          : remedyIf(members.length > 2, {
+              setting: { name: 'election-timeout', value: timeout },
+              remedy: 'A lower value starts the election sooner.',
+              price: priceOfHaste,
+            }),
+      follower: remedyIf(members.length === 2, tooFewVoters),
+    },
+  };
+}
+
+/** No request tells its options. With a file, it ignores its flags and variables. */
+function optionOf(member: Instance<Facts>, name: string): string | undefined {
+  const { words, environment } = member.server;
+  function given(option: string): string | undefined {
+    const position = words.findLastIndex((word) => new RegExp(`^--?${option}(=|$)`).test(word));
+    if (position < 0) return environment[`ETCD_${option.toUpperCase().replaceAll('-', '_')}`];
+    const next = words[position + 1];
+    return words[position]?.split('=')[1] ?? (next === undefined || next.startsWith('-') ? 'true' : next);
+  }
+  return given('config-file') === undefined ? given(name) : valueInFiles(member, name);
+}

@@ -1,0 +1,95 @@
+/** What a server says about itself, and what its Patroni does. */
+import type { Client } from 'pg';
+import type { Described, Description, Endpoint } from '#harness/databases/family';
+import { jsonIn, openHttp } from '#harness/databases/wire';
+import { gapOfCount, gapOfLeaders, membersAmong, using } from '../../parts/family.ts';
+import { close, open } from './session.ts';
+
+export interface Facts {
+  /** Those of the server, or Patroni's own. */
+  readonly settings: Readonly<Record<string, string>>;
+  /** Whether a standby gets the log of its primary. */
+  readonly isReceiving?: boolean;
+  /** Those of the members, as Patroni has them in its store. */
+  readonly roles?: readonly string[];
+}
+
+const askedSettings = [
+  'server_version',
+  'fsync',
+  'synchronous_commit',
+  'synchronous_standby_names',
+  'full_page_writes',
+];
+
+export const describe = (endpoint: Endpoint): Promise<Description<Facts>> =>
+  endpoint.protocol === 'patroni'
+    ? describePatroni(endpoint)
+    : using(open(endpoint), close, (client) => describeServer(client, endpoint));
+
+async function describeServer(client: Client, { port }: Endpoint): Promise<Description<Facts>> {
+  const evaluate = async (expression: string): Promise<string> =>
+    String((await client.query<{ value: unknown }>(`select ${expression} as value`)).rows[0]?.value);
+  // A compatible server may lack a function.
+  const ifKnown = (expression: string): Promise<string | undefined> => evaluate(expression).catch(() => undefined);
+  const settings: Record<string, string> = {};
+  for (const name of askedSettings) settings[name] = (await ifKnown(`current_setting('${name}')`)) ?? '';
+  const cluster = await ifKnown('(select system_identifier from pg_control_system())');
+  return {
+    product: `PostgreSQL ${settings.server_version?.split(' ')[0]}`,
+    kind: 'member',
+    id: (await ifKnown('pg_postmaster_start_time()::text')) ?? `port ${port}`,
+    clusterKeys: cluster === undefined ? [] : [cluster],
+    takesWrites: (await evaluate('pg_is_in_recovery()')) === 'false',
+    facts: { settings, isReceiving: (await ifKnown('exists (select from pg_stat_wal_receiver)')) === 'true' },
+  };
+}
+
+interface PatroniStatus {
+  readonly patroni: { readonly version: string; readonly scope: string; readonly name?: string };
+  readonly database_system_identifier?: string;
+  readonly postmaster_start_time?: string;
+}
+
+async function describePatroni(endpoint: Endpoint): Promise<Description<Facts>> {
+  const http = openHttp(endpoint);
+  try {
+    // Its status is 503 while PostgreSQL does not run.
+    const status = JSON.parse((await http.send('GET', '/patroni')).text) as PatroniStatus;
+    const config = jsonIn<object>(await http.send('GET', '/config'));
+    const { members } = jsonIn<{ members: readonly { role: string }[] }>(await http.send('GET', '/cluster'));
+    const { version, scope, name = status.postmaster_start_time } = status.patroni;
+    return {
+      product: `Patroni ${version}`,
+      kind: 'status',
+      id: `Patroni ${scope} ${name}`,
+      clusterKeys: [`Patroni ${scope}`, status.database_system_identifier ?? []].flat(),
+      takesWrites: false,
+      facts: {
+        settings: Object.fromEntries(Object.entries(config).map(([key, value]) => [key, String(value)])),
+        roles: members.map(({ role }) => role),
+      },
+    };
+  } finally {
+    http.close();
+  }
+}
+
+export const isOn = (value: string | undefined): boolean => /^(true|on|yes|1|quorum)$/i.test(value ?? '');
+
+export function findGap(cluster: readonly Described<Facts>[]): string | undefined {
+  const members = membersAmong(cluster);
+  const primaries = members.filter(({ takesWrites }) => takesWrites);
+  const detached = members.find(({ takesWrites, facts }) => !takesWrites && !facts.isReceiving);
+  if (detached !== undefined) return `${detached.node} does not stream from a primary`;
+  const managers = cluster.filter(({ kind }) => kind === 'status');
+  const starting = managers.find(({ node }) => !members.some((member) => member.node === node));
+  if (starting !== undefined) return `the PostgreSQL of ${starting.node} does not run`;
+  const { settings, roles } = managers[0]?.facts ?? {};
+  if (roles === undefined) return gapOfLeaders(primaries, 'primary');
+  // Until then, commits are not synchronous.
+  const lacksStandby =
+    isOn(settings?.synchronous_mode) && members.length > 1 && !roles.some((role) => role.endsWith('_standby'));
+  if (lacksStandby) return 'Patroni has not chosen a synchronous standby';
+  return gapOfLeaders(primaries, 'primary') ?? gapOfCount(members, roles.length);
+}

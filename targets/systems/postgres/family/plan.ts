@@ -1,0 +1,108 @@
+/** How a deployment of PostgreSQL behaves, and which settings govern that. */
+import { seconds } from '#harness/core/model/define';
+import type { Instance, Plan, Remedy, Writes } from '#harness/databases/family';
+import { membersAmong, priceOfHaste, priceOfReplica, priceOfSync, remedyIf, withReplicas } from '../../parts/family.ts';
+import { type Facts, isOn } from './describe.ts';
+
+type Settings = Facts['settings'];
+
+export function plan(cluster: readonly Instance<Facts>[], writes: Writes): Plan {
+  const members = membersAmong(cluster);
+  const { settings } = (members.find(({ takesWrites }) => takesWrites) as Instance<Facts>).facts;
+  const patroni = cluster.find(({ kind }) => kind === 'status');
+  const level = writes.synchronous_commit ?? settings.synchronous_commit ?? 'on';
+  const ofLevel: Remedy = {
+    ...(writes.synchronous_commit === undefined && { setting: { name: 'synchronous_commit', value: level } }),
+    remedy: writes.synchronous_commit === undefined ? 'Set it to `on`.' : 'Commit with `synchronous_commit=on`.',
+  };
+  const isOff = (name: string): boolean => members.some(({ facts }) => facts.settings[name] === 'off');
+  const { advice, ...failover } = patroni
+    ? underPatroni(patroni, members.length)
+    : withStandbys(settings, members.length);
+  return {
+    ...failover,
+    leaderName: 'primary',
+    writesAnywhere: false,
+    quorum: 1,
+    hasCopies: members.length > 1,
+    writing: `one row in each transaction, with \`synchronous_commit=${level}\``,
+    advice: {
+      ...advice,
+      crash: remedyIf(level === 'off', { ...ofLevel, price: priceOfSync }),
+      power: ['fsync', 'full_page_writes']
+        .filter(isOff)
+        .map((name) => ({ setting: { name, value: 'off' }, remedy: 'Set it to `on`.', price: priceOfSync })),
+      replication:
+        members.length === 1
+          ? []
+          : [
+              ...(advice.replication ?? []),
+              ...remedyIf(['off', 'local'].includes(level), { ...ofLevel, price: priceOfReplica }),
+            ],
+    },
+  };
+}
+
+type Failover = Pick<Plan, 'name' | 'topology' | 'failover' | 'detectsWithin' | 'usesStore' | 'advice'>;
+
+function withStandbys(settings: Settings, size: number): Failover {
+  const name = 'synchronous_standby_names';
+  const value = settings[name] ?? '';
+  const setting = { name, value, spellings: ['num_synchronous_replicas'] };
+  if (size === 1) return { topology: withReplicas(0), failover: 'none', detectsWithin: seconds(1), advice: {} };
+  return {
+    topology: withReplicas(size - 1),
+    failover: 'manual',
+    detectsWithin: seconds(1),
+    advice: {
+      replication: remedyIf(value === '', {
+        setting,
+        remedy: 'Set it to `ANY 1 (*)`.',
+        price: `${priceOfReplica} Without one, writes stop.`,
+      }),
+      detection: [
+        { remedy: 'No setting prevents this, because nothing promotes a standby. A manager such as Patroni does.' },
+      ],
+      follower: remedyIf(value !== '', {
+        setting,
+        remedy: 'Commits wait for this standby. Have one to spare, with `ANY 1 (*)`.',
+      }),
+    },
+  };
+}
+
+function underPatroni({ product, facts: { settings } }: Instance<Facts>, size: number): Failover {
+  const { ttl = '30', synchronous_mode: mode = 'false', synchronous_mode_strict: strict = 'false' } = settings;
+  const { failsafe_mode: failsafe = 'false' } = settings;
+  const ofTtl = (remedy: string): Remedy => ({
+    setting: { name: 'ttl', value: ttl },
+    remedy: `${remedy} It must be at least 20, and \`loop_wait\` plus twice \`retry_timeout\`.`,
+    price: priceOfHaste,
+  });
+  return {
+    name: 'patroni',
+    topology: `${withReplicas(size - 1)} under ${product}`,
+    failover: size > 1 ? 'automatic' : 'none',
+    detectsWithin: seconds(Number(ttl)),
+    usesStore: true,
+    advice: {
+      replication: isOn(mode)
+        ? remedyIf(!isOn(strict), {
+            setting: { name: 'synchronous_mode_strict', value: strict },
+            remedy: 'Set it to `true`. Without it, a primary that has lost its standbys commits alone.',
+            price: 'Writes then stop while no standby is up.',
+          })
+        : [{ setting: { name: 'synchronous_mode', value: mode }, remedy: 'Set it to `true`.', price: priceOfReplica }],
+      detection: [ofTtl('With a lower value, the key of a lost primary expires sooner.')],
+      follower: remedyIf(
+        isOn(mode),
+        ofTtl('Commits wait until Patroni has replaced the synchronous standby. A lower value shortens that.'),
+      ),
+      coordinators: remedyIf(!isOn(failsafe), {
+        setting: { name: 'failsafe_mode', value: failsafe },
+        remedy:
+          'Set it to `true`. The primary then goes on without its store, as long as it reaches all other members.',
+      }),
+    },
+  };
+}

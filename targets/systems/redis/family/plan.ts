@@ -1,0 +1,132 @@
+/** How a deployment of Redis behaves, and which settings govern that. */
+import { counted } from '#harness/core/measure/format';
+import { milliseconds, seconds } from '#harness/core/model/define';
+import type { Instance, Plan, Remedy, Writes } from '#harness/databases/family';
+import { membersAmong, priceOfHaste, priceOfReplica, priceOfSync, remedyIf, withReplicas } from '../../parts/family.ts';
+import type { Facts } from './describe.ts';
+
+type Server = Instance<Facts>;
+type Failover = Pick<Plan, 'topology' | 'failover' | 'detectsWithin' | 'coordinators'> &
+  Pick<Plan['advice'], 'detection'>;
+
+export function plan(cluster: readonly Server[], writes: Writes): Plan {
+  const members = membersAmong(cluster);
+  const sentinels = cluster.filter(({ kind }) => kind === 'router');
+  const primary = members.find(({ takesWrites }) => takesWrites) as Server;
+  const { detection = [], ...failover } = failoverOf(primary, members, sentinels[0]);
+  const needed = Math.max(Number(primary.facts.settings['min-replicas-to-write'] ?? 0), Number(writes.wait ?? 0));
+  return {
+    ...failover,
+    ...(primary.product.startsWith('Valkey') && { name: 'valkey' }),
+    leaderName: 'primary',
+    writesAnywhere: false,
+    quorum: 1,
+    hasCopies: members.length > 1,
+    writing: writes.wait === undefined ? 'with `SADD`, without `WAIT`' : `with \`SADD\` and \`WAIT ${writes.wait}\``,
+    advice: {
+      crash: remedyIf(
+        members.some(({ facts }) => facts.info.aof_enabled === '0'),
+        {
+          setting: { name: 'appendonly', value: 'no', spellings: ['aof_enabled'] },
+          remedy:
+            'Set it to `yes` on each server. Without it, a server starts from its last snapshot, and its replicas follow.',
+          price: 'Each write then goes to a file too, which is rewritten from time to time.',
+        },
+      ),
+      power: adviceOnSync(members),
+      replication: members.length > 1 ? adviceOnReplication(primary, writes) : [],
+      detection,
+      promotion: adviceOnPromotion(members),
+      follower: remedyIf(needed >= members.length - 1, {
+        ...(writes.wait === undefined && { setting: { name: 'min-replicas-to-write', value: String(needed) } }),
+        remedy: 'Each write needs all replicas. Add one to spare.',
+      }),
+    },
+  };
+}
+
+function failoverOf(primary: Server, members: readonly Server[], sentinel: Server | undefined): Failover {
+  const timeout = (name: string, value = '15000'): Pick<Failover, 'detectsWithin' | 'detection'> => ({
+    detectsWithin: milliseconds(Number(value)),
+    detection: [
+      { setting: { name, value }, remedy: 'A lower value finds a lost primary sooner.', price: priceOfHaste },
+    ],
+  });
+  const { info, settings } = primary.facts;
+  if (info.cluster_enabled === '1') {
+    const shards = Number(info.cluster_size);
+    const topology = `a cluster of ${counted(shards, 'primary', 'primaries')} and ${counted(members.length - shards, 'replica')}`;
+    const detection = [
+      { remedy: 'No setting prevents this. A failover needs three primaries, and a replica for each.' },
+    ];
+    return members.length >= 2 * shards && shards >= 3
+      ? { topology, failover: 'automatic', ...timeout('cluster-node-timeout', settings['cluster-node-timeout']) }
+      : { topology, failover: 'none', detectsWithin: seconds(5), detection };
+  }
+  const topology = withReplicas(members.length - 1);
+  if (members.length === 1) return { topology, failover: 'none', detectsWithin: seconds(1) };
+  if (sentinel === undefined) {
+    const detection = [
+      { remedy: 'No setting prevents this, because nothing promotes a replica. Add three Sentinels.' },
+    ];
+    return { topology, failover: 'manual', detectsWithin: seconds(1), detection };
+  }
+  const { quorum, 'down-after-milliseconds': downAfter, 'num-other-sentinels': others } = sentinel.facts.settings;
+  const majority = Math.floor((Number(others) + 1) / 2) + 1;
+  return {
+    topology,
+    failover: 'automatic',
+    coordinators: { name: 'Sentinel', quorum: Math.max(Number(quorum), majority) },
+    ...timeout('down-after-milliseconds', downAfter),
+  };
+}
+
+function adviceOnSync(members: readonly Server[]): Remedy[] {
+  const value = members
+    .map(({ facts }) => facts.settings.appendfsync)
+    .find((one) => one !== undefined && one !== 'always');
+  return value === undefined
+    ? []
+    : [{ setting: { name: 'appendfsync', value }, remedy: 'Set it to `always`.', price: priceOfSync }];
+}
+
+function adviceOnReplication({ facts: { settings } }: Server, writes: Writes): Remedy[] {
+  const asynchronous = 'No setting prevents this, because a primary does not wait for its replicas.';
+  const wait: Remedy = {
+    remedy: 'An application that confirms each write with `WAIT` loses far fewer. To test that, add `--writes wait=1`.',
+    price: priceOfReplica,
+  };
+  if (writes.wait !== undefined)
+    return [{ remedy: 'No setting prevents this: a replica that lacks a write can be promoted.' }];
+  const isBounded = Number(settings['min-replicas-to-write'] ?? 0) > 0;
+  const bound: Remedy = isBounded
+    ? {
+        setting: { name: 'min-replicas-max-lag', value: settings['min-replicas-max-lag'] ?? '10' },
+        remedy: `${asynchronous} A lower value bounds the loss to fewer seconds.`,
+        price: 'A shorter stall of the replicas then stops all writes.',
+      }
+    : {
+        setting: { name: 'min-replicas-to-write', value: '0' },
+        remedy: `${asynchronous} With \`1\`, and \`min-replicas-max-lag 3\`, it loses those of about 4 s.`,
+        price: 'A primary without a replica then refuses writes.',
+      };
+  return [bound, wait];
+}
+
+/** Sentinel has a promoted replica rewrite its file. A flag outlives that. */
+function adviceOnPromotion(members: readonly Server[]): Remedy[] {
+  const replica = members.find(
+    ({ takesWrites, facts, commands }) =>
+      !takesWrites &&
+      (facts.info.config_file === '' || commands.some((command) => /--(replica|slave)of/.test(command))),
+  );
+  if (replica === undefined) return [];
+  const { master_host: host, master_port: port } = replica.facts.info;
+  return [
+    {
+      setting: { name: 'replicaof', value: `${host} ${port}`, spellings: ['slaveof'] },
+      remedy:
+        'It is a flag, so a promoted replica is a replica again after a restart, and no primary is left. Move it into a writable file on the volume, where Sentinel can have it removed.',
+    },
+  ];
+}

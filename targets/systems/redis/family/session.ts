@@ -1,0 +1,88 @@
+/** The numbers are one set. It has one key, and so lies in one shard of a cluster. */
+
+import { chunk } from 'es-toolkit';
+import type { Redis } from 'ioredis';
+import { errorMessage } from '#harness/core/util/errors';
+import { type Endpoint, LoginRefused, ownName, type Session, type SessionOptions } from '#harness/databases/family';
+import { library } from '#harness/service/library';
+
+/** How long `WAIT` waits. */
+const replicatedWithinMs = 2000;
+
+export async function open({ host, port, tls, login }: Omit<Endpoint, 'protocol'>): Promise<Redis> {
+  const { Redis } = library<typeof import('ioredis')>('ioredis');
+  const plain = { protocol: 2, enableReadyCheck: false, disableClientInfo: true, disconnectTimeout: 0 } as const;
+  const client = new Redis({ host, port, ...(tls && { tls }), ...plain, lazyConnect: true, retryStrategy: () => null });
+  // A command only learns that the connection is closed, not why.
+  let cause: unknown;
+  client.on('error', (error) => {
+    cause ??= error;
+  });
+  try {
+    await client.connect();
+    if (login.password !== '') await client.call('auth', [login.user, login.password].filter(Boolean));
+    return client;
+  } catch (error) {
+    client.disconnect();
+    throw asRefusal(cause ?? error);
+  }
+}
+
+export function asRefusal(error: unknown): unknown {
+  const message = errorMessage(error);
+  return /^(NOAUTH|NOPERM|WRONGPASS|DENIED)|^ERR .*(AUTH|password)/.test(message) ? new LoginRefused(message) : error;
+}
+
+/** Each primary that a Sentinel watches, by the names of its fields. */
+export async function primariesOf(sentinel: Redis): Promise<Readonly<Record<string, string>>[]> {
+  const lists = (await sentinel.call('sentinel', 'masters')) as string[][];
+  return lists.map((list) => Object.fromEntries(chunk(list, 2)));
+}
+
+export async function connect(endpoint: Endpoint, { kind, writes, ofMembers }: SessionOptions): Promise<Session> {
+  const client = await (kind === 'router' && ofMembers ? openPrimary(endpoint, ofMembers) : open(endpoint));
+  const read = async (): Promise<number[]> => (await client.smembers(ownName)).map(Number);
+  const isOfCluster = async (): Promise<boolean> => (await client.info('cluster')).includes('cluster_enabled:1');
+  return {
+    prepare: async () => {},
+    async add(value) {
+      await client.sadd(ownName, value);
+      if (writes.wait === undefined) return;
+      const confirmed = await client.wait(writes.wait, replicatedWithinMs);
+      if (confirmed < Number(writes.wait)) throw new Error(`only ${confirmed} of ${writes.wait} replicas confirmed it`);
+    },
+    read,
+    async readCopy() {
+      if (!(await isOfCluster())) return read();
+      await client.readonly();
+      return unlessMoved(read()).finally(() => client.readwrite());
+    },
+    leads: async () => (await isPrimary(client)) && (await unlessMoved(client.scard(ownName))) !== null,
+    promote: () => client.call('replicaof', 'no', 'one'),
+    close: () => client.disconnect(),
+  };
+}
+
+const isPrimary = async (client: Redis): Promise<boolean> => (await client.role())[0] === 'master';
+
+/** Null if the key is in another shard. */
+const unlessMoved = <Result>(request: Promise<Result>): Promise<Result | null> =>
+  request.catch((error: unknown) => {
+    if (errorMessage(error).startsWith('MOVED')) return null;
+    throw error;
+  });
+
+/** As the guidelines for Sentinel's clients say: ask for the address, and check the role there. The connection then stays. */
+async function openPrimary(endpoint: Endpoint, access: NonNullable<SessionOptions['ofMembers']>): Promise<Redis> {
+  const sentinel = await open(endpoint);
+  const [primary] = await primariesOf(sentinel).finally(() => sentinel.disconnect());
+  const client = await open({
+    login: access.login,
+    tls: access.tls,
+    host: primary?.ip ?? '',
+    port: Number(primary?.port),
+  });
+  if (await isPrimary(client).catch(() => false)) return client;
+  client.disconnect();
+  throw new Error('the server that Sentinel names is no primary');
+}
