@@ -11,9 +11,14 @@ import { composeFile } from '../../harness/worlds/compose/compose-file.ts';
 import { connectEngine } from '../../harness/worlds/docker/engine/engine.ts';
 import { baseImage, targetImage } from '../../harness/worlds/docker/images/images.ts';
 import { pull } from '../../harness/worlds/docker/images/pull.ts';
+import { system as consul } from '../../targets/systems/consul/cluster.ts';
+import { system as etcd } from '../../targets/systems/etcd/cluster.ts';
 import { image as mariadb } from '../../targets/systems/mariadb/patterns.ts';
+import { nats } from '../../targets/systems/nats/patterns.ts';
+import { jdk } from '../../targets/systems/parts/jvm.ts';
 import { system as postgres } from '../../targets/systems/postgres/cluster.ts';
 import { system as redis } from '../../targets/systems/redis/server.ts';
+import { zookeeper } from '../../targets/systems/zookeeper/patterns.ts';
 import { root } from '../testing/program.ts';
 
 const officialImages = {
@@ -23,7 +28,6 @@ const officialImages = {
 } as const;
 
 export type Example = keyof typeof officialImages;
-type OfficialImage = (typeof officialImages)[Example][number];
 
 export const examples = Object.keys(officialImages) as Example[];
 /** The examples that have a switch for each bug. */
@@ -38,7 +42,11 @@ interface StandIn {
   download?(context: string): void;
 }
 
-const standIns: Record<OfficialImage, StandIn> = {
+export type OfficialImage = keyof typeof standIns;
+
+const fromConda = (name: string, ...conda: string[]): ImageRecipe => ({ name, packages: [], conda });
+
+const standIns = {
   'node:lts-slim': {
     download(context) {
       const npm = realpathSync(run('sh', ['-c', 'command -v npm']).trim());
@@ -63,7 +71,22 @@ const standIns: Record<OfficialImage, StandIn> = {
   'postgres:15': { recipe: postgres.image },
   'redis:7': { recipe: redis.image },
   'mariadb:10.11': { recipe: mariadb },
-};
+  'mysql:9.6': { recipe: fromConda('mysql', 'mysql-server=9.6.0', 'mysql-client=9.6.0') },
+  'mongo:8': { recipe: { ...fromConda('mongo', 'mongodb=8.3.7'), npm: ['mongodb@8.0.0'] } },
+  'rabbitmq:4.2': { recipe: fromConda('rabbitmq', 'rabbitmq-server=4.2.5') },
+  'apache/kafka:4.3.1': {
+    recipe: {
+      name: 'kafka',
+      upon: jdk,
+      packages: [],
+      jars: ['org.apache.kafka:kafka_2.13:4.3.1', 'org.apache.logging.log4j:log4j-slf4j-impl:2.25.5'],
+    },
+  },
+  'zookeeper:3.8': { recipe: zookeeper.system?.image },
+  'consul:1.7.3': { recipe: consul.image },
+  'nats:2': { recipe: nats.system?.image },
+  'quay.io/coreos/etcd:v3.4.23': { recipe: etcd.image },
+} satisfies Record<string, StandIn>;
 
 const run = (program: string, args: readonly string[], cwd = root): string =>
   execFileSync(program, args, { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });
@@ -78,11 +101,11 @@ export async function provideImages(names: readonly OfficialImage[], progress?: 
     const failure = await pull(name, options);
     if (failure === undefined) continue;
     progress?.(`cannot pull ${name}: building a stand-in (remove it with \`docker rmi ${name}\`)`);
-    const { recipe, download } = standIns[name];
+    const { recipe, download }: StandIn = standIns[name];
     const base = await (recipe === undefined ? baseImage(options) : targetImage(recipe, options));
     const context = mkdtempSync(join(tmpdir(), 'pitchpole-stand-in-'));
     try {
-      const folder = name.replace(/:.*/, '');
+      const folder = name.replace(/^.*\/|:.*/g, '');
       cpSync(join(root, 'test/examples/stand-ins', folder), context, { recursive: true });
       download?.(context);
       run('docker', ['build', '--build-arg', `BASE=${base}`, '--tag', name, context]);

@@ -1,0 +1,45 @@
+/** The release suite has all families and all their faults. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { run } from '../testing/program.ts';
+import { folderOf, runStack, safe, stacks } from './stacks.ts';
+
+test('Redis loses writes in a restart, and the result names the setting but not the password', async () => {
+  const folder = await folderOf('redis');
+  const { code, out, err, settings, everything } = await runStack(folder, ['cache/restart', '--max-downtime', '1m']);
+  expect({ code, settings }).toEqual({ code: 1, settings: { 'cache/restart': ['appendonly'] } });
+  expect(err).toMatch(/^cache: Redis [\d.]+, one server$/m);
+  expect(out).toContain('`appendonly` is `no`');
+  expect(out).toMatch(/replay +npx pitchpole replay cache\/restart .*--compose compose.yaml --max-downtime 1m/);
+  expect(everything).not.toContain(stacks.redis.password);
+});
+
+test('Redis loses none if that advice is followed', async () => {
+  const { code, out } = await runStack(await folderOf('redis'), ['cache/restart', ...safe]);
+  expect(code, out).toBe(0);
+  expect(out).toMatch(/None of \d+ acknowledged writes was lost/);
+});
+
+test('a cluster of etcd loses the data that is beside its volumes', async () => {
+  const { code, err, settings } = await runStack(await folderOf('etcd'), ['etcd/recreate']);
+  expect(code).toBe(1);
+  expect(err).toContain('a cluster of 3');
+  expect(settings['etcd/recreate']).toContain('data-dir');
+});
+
+test('a wrong login is refused without being repeated', async () => {
+  const { code, out, err } = await run(['run', '--login', ':not-the-one'], await folderOf('redis'));
+  expect(code).toBe(64);
+  expect(err).toContain('No server of cache accepts the login of --login.');
+  expect(out + err).not.toContain('not-the-one');
+});
+
+test('a stack without a known server does not pass', async () => {
+  const folder = await folderOf('redis');
+  const file = join(folder, 'compose.yaml');
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/command: .*/, 'command: sleep 100000'));
+  const { code, err } = await run(['run'], folder);
+  expect(code).toBe(64);
+  expect(err).toContain('compose.yaml has no database that pitchpole knows: cache, because it listens on no port');
+});

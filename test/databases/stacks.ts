@@ -1,0 +1,77 @@
+/** An unsafe and a safe stack of each family. `safe.yaml` follows the advice that `compose.yaml` gets. */
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { onTestFinished } from 'vitest';
+import type { SuiteResult } from '#targets/catalogue/results';
+import { type OfficialImage, provideImages } from '../examples/images.ts';
+import { run } from '../testing/program.ts';
+
+export interface Stack {
+  readonly images: readonly OfficialImage[];
+  /** The tests that the unsafe stack fails, each with a setting that it names. */
+  readonly fails: Readonly<Record<string, string>>;
+  readonly password?: string;
+}
+
+export const stacks = {
+  postgres: {
+    images: ['postgres:15', 'node:lts-slim'],
+    fails: { 'postgres/leader-dies': 'synchronous_standby_names' },
+    password: 'k7-primary-Zq',
+  },
+  mysql: {
+    images: ['mysql:9.6'],
+    fails: { 'mysql/leader-dies': 'rpl_semi_sync_source_enabled' },
+    password: 'm4-root-Xw',
+  },
+  redis: {
+    images: ['redis:7'],
+    fails: { 'cache/restart': 'appendonly', 'cache/power-loss': 'appendfsync' },
+    password: 'r9-cache-Vt',
+  },
+  mongodb: { images: ['mongo:8'], fails: { 'mongodb/leader-cut-off': 'defaultWriteConcern' } },
+  kafka: {
+    images: ['apache/kafka:4.3.1'],
+    fails: { 'broker/recreate': 'log.dirs', 'broker/power-loss': 'log.flush.interval.messages' },
+  },
+  nats: { images: ['nats:2'], fails: { 'nats/power-loss': 'sync_interval' }, password: 'n2-shop-Hs' },
+  rabbitmq: { images: ['rabbitmq:4.2'], fails: { 'queue/recreate': 'hostname' }, password: 'q5-shop-Lm' },
+  etcd: { images: ['quay.io/coreos/etcd:v3.4.23'], fails: { 'etcd/recreate': 'data-dir' } },
+  zookeeper: { images: ['zookeeper:3.8'], fails: { 'zookeeper/recreate': 'dataLogDir' } },
+  consul: { images: ['consul:1.7.3'], fails: { 'consul1/restart': '-dev' } },
+} satisfies Record<string, Stack>;
+
+export const safe = ['--compose', 'compose.yaml', '--compose', 'safe.yaml'];
+
+/** A copy of the stack's folder, for one test. */
+export async function folderOf(family: keyof typeof stacks): Promise<string> {
+  await provideImages(stacks[family].images);
+  const folder = mkdtempSync(join(tmpdir(), 'pitchpole-databases-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  cpSync(new URL(`./stacks/${family}`, import.meta.url), folder, { recursive: true });
+  return folder;
+}
+
+export async function runStack(folder: string, words: readonly string[] = []) {
+  const { code, out, err } = await run(['run', ...words, '--results', 'out'], folder);
+  if (code !== 0 && code !== 1) throw new Error(`exit code ${code}:\n${err}\n${out}`);
+  const read = (name: string): string => readFileSync(join(folder, 'out', name), 'utf8');
+  const { findings } = JSON.parse(read('result.json')) as SuiteResult;
+  const failed = findings.filter(({ outcome }) => outcome === 'FAIL');
+  const settings = failed.map(({ pattern, tests }) => [
+    pattern.id,
+    tests
+      .flatMap(({ costs }) => costs?.rows ?? [])
+      .flatMap(({ advice = [] }) => advice.map((one) => one.setting?.name)),
+  ]);
+  return {
+    code,
+    out,
+    err,
+    /** The settings that each failed test names. */
+    settings: Object.fromEntries(settings),
+    /** All that was printed or stored. */
+    everything: [out, err, ...readdirSync(join(folder, 'out')).map(read)].join('\n'),
+  };
+}

@@ -1,0 +1,4 @@
+services:
+  setup:
+    environment:
+      CONCERN: majority

@@ -1,0 +1,3 @@
+services:
+  cache:
+    command: redis-server --requirepass r9-cache-Vt --appendonly yes --appendfsync always
