@@ -28,7 +28,7 @@ const seconds: Readonly<Record<string, number>> = {
   'guides/test-a-suite': 120,
   'guides/seeds': 130,
   'guides/simulate-a-node-service': 35,
-  'guides/test-a-configuration': 60,
+  'guides/test-your-databases': 420,
   'guides/etcd': 600,
   'guides/tutorial': 400,
   'guides/test-a-store': 90,
@@ -137,6 +137,7 @@ const seconds: Readonly<Record<string, number>> = {
   'mechanisms/stream': 160,
 
   'containers/bench/soak/soak': 120,
+  'containers/test/databases/families': 4800,
   'containers/controller/running/large-suite': 60,
   'containers/harness/worlds/compose/resolve/differential': 60,
   'containers/harness/worlds/docker/busy-controller': 30,

@@ -277,11 +277,12 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     { command: 'npx pitchpole replay <history> --break-at 2.5s', ...debugged, shows: /Stopped at 2\.5 ?s\./ },
   ],
 
-  // Its test file compares the outputs with those on the page.
-  'test-a-configuration.md': [
-    { command: 'npx pitchpole run redis --system-config redis.conf', exit: 1 },
-    { command: 'npx pitchpole run redis --system-config redis.conf', exit: 1 },
-    { command: 'npx pitchpole run redis --system-config redis.conf --set appendfsync=always' },
+  'test-your-databases.md': [
+    { command: 'npx pitchpole run', exit: 1, shows: /sessions\/restart +FAIL.*`appendonly` is `no`/s },
+    { command: 'npx pitchpole run', exit: 1, shows: /sessions\/restart +PASS.*`appendfsync` is `everysec`/s },
+    { command: 'npx pitchpole run --max-loss 2s --max-downtime 30s', shows: /^3 PASS/m },
+    { command: 'npx pitchpole new --max-loss 2s --max-downtime 30s', after: 'grep "maxLoss: .2s" pitchpole.config.ts' },
+    { command: 'npx pitchpole run sessions/generated -w sim --search 2m', ...passes('sessions/generated') },
   ],
 
   'test-a-library.md': [
