@@ -20,7 +20,8 @@ require('node:http').createServer(({ method, url }, response) => {
 
 const config = `
 import { atMostOnce, composeFile, defineService } from 'pitchpole';
-globalThis.sent ??= 0;
+globalThis.counts ??= { sent: 0 };
+const { counts } = globalThis;
 const define = (name, more, headers = () => ({})) => defineService({
   name,
   actions: { add: ({ key, post }) => post('/' + key, null, headers()) },
@@ -35,7 +36,7 @@ export default {
   offline: true,
   targets: [
     define('keys', { programs }),
-    define('counting', { programs }, () => ({ 'x-sent': String(++globalThis.sent).padStart(6, '0') })),
+    define('counting', { programs }, () => ({ 'x-sent': String(++counts.sent).padStart(6, '0') })),
     define('logging', { programs, setup: async () => console.log('token:', process.env.TOKEN) }),
     define('proxied', composeFile('compose.yaml')),
   ],
