@@ -26,6 +26,6 @@ const databases = getEnvironmentData(parameters.get('databases') ?? '') as Datab
 const registry =
   databases === undefined
     ? registryOf(config)
-    : (await (await import('./databases/registry.ts')).registryOfDatabases(config, databases)).registry;
+    : (await (await import('./databases/index.ts')).registryOfDatabases(config, databases)).registry;
 
 export const { targets, workloads, nemeses, publicVariables = [], privateVariables = [] } = registry;

@@ -10,6 +10,7 @@ import { HarnessError } from '../../harness/core/util/errors.ts';
 import { refuseFlags } from '../refuse-flags.ts';
 import { fromBuild, languages, programConfigText, programFiles, withImage } from '../scaffold/client-programs.ts';
 import { fromCompose, fromImage, serversIn } from '../scaffold/containers.ts';
+import { databasesConfigText } from '../scaffold/databases.ts';
 import {
   type ModuleTemplate,
   moduleConfigText,
@@ -52,7 +53,7 @@ export async function create(context: Context, name: string | undefined, flags: 
     return createService(context, name, flags);
   }
   refuseFlags(flags, ofService, 'needs the name of your service', 'Add one, as in `pitchpole new kv`.');
-  writeConfig(context, (await import('../scaffold/databases.ts')).databasesConfigText(context, flags));
+  writeConfig(context, await databasesConfigText(context, flags));
   context.stdout.write(`Created ${configFile} for the databases of your Compose file. Run:\n${howToRun}\n`);
   return 0;
 }

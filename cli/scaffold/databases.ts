@@ -2,17 +2,16 @@
 
 import { relative, resolve } from 'node:path';
 import type { Context } from '../../controller/context.ts';
-import { refuseInvalid } from '../../controller/databases/given.ts';
 import { forAll } from '../../controller/databases/options.ts';
 import { resolveSettings } from '../../controller/options/options.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import { composeFile } from '../../harness/worlds/compose/compose-file.ts';
-import { findComposeFiles } from '../../harness/worlds/compose/find-files.ts';
 import { quoted } from './templates.ts';
 
 /** @throws HarnessError if there is no Compose file that can be run, or a flag is invalid */
-export function databasesConfigText({ folder, variables }: Context, flags: object): string {
-  const resolved = resolveSettings({ ...flags, nodes: undefined }, {}, {});
+export async function databasesConfigText({ folder, variables }: Context, flags: object): Promise<string> {
+  const { findComposeFiles, refuseInvalid } = await import('../../controller/databases/index.ts');
+  const resolved = resolveSettings({ ...flags }, {}, {});
   refuseInvalid(resolved);
   const { compose, writes, maxLoss = { [forAll]: 'none' }, maxDowntime, clientCert } = resolved.settings;
   const files = compose?.map((file) => resolve(folder, file)) ?? findComposeFiles(folder, variables)?.files;

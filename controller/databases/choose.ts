@@ -27,7 +27,7 @@ export async function withDatabases(
 ): Promise<Project> {
   const source = await sourceFor(context, project, names, resolved);
   if (source === undefined) return project;
-  return (await import('./project.ts')).projectWithDatabases(context, project, source, resolved);
+  return (await import('./index.ts')).projectWithDatabases(context, project, source, resolved);
 }
 
 /** The same for a command that repeats a run of this pattern, and so has only some of the flags of `run`. */
@@ -67,7 +67,7 @@ async function sourceFor(
   if (system === first && second === undefined && origins.search === 'flag') return { system };
   const isDefault = names.length === 0 && configFile === undefined && settings.grep === undefined;
   if (!isDefault && !names.some((name) => !known.includes(name) && patternOfDatabase.test(name))) return undefined;
-  const { findComposeFiles } = await import('../../harness/worlds/compose/find-files.ts');
+  const { findComposeFiles } = await import('./index.ts');
   return findComposeFiles(context.folder, context.variables) ?? (system === undefined ? undefined : { system });
 }
 

@@ -2,7 +2,6 @@
 
 import { parseDuration } from '../../harness/core/util/duration.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
-import type { Login } from '../../harness/databases/family.ts';
 import { optional, restricted } from '../options/row.ts';
 import { readAssignments } from '../options/set.ts';
 import * as read from '../options/values.ts';
@@ -28,7 +27,7 @@ const byDatabase =
 const isDuration = (text: string): boolean => (parseDuration(text) ?? 0) > 0;
 
 /** The message does not repeat the value. */
-const readLogins: read.Reader<readonly Login[]> = (text, source) =>
+const readLogins: read.Reader<readonly { readonly user: string; readonly password: string }[]> = (text, source) =>
   read.words(text, source).map((item) => {
     const [, user, password] = /^([^:]*):(.*)$/s.exec(item) ?? [];
     if (user !== undefined && password !== undefined) return { user, password };
