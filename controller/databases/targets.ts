@@ -25,6 +25,12 @@ export interface Databases {
   readonly isSearched: boolean;
 }
 
+/** The simulator has no such limits and permissions. A user without a config file could not tell it to do without them. */
+const withoutEffectOnData = [
+  ...['cpus', 'cpu_shares', 'cpuset', 'pids_limit', 'shm_size', 'ulimits', 'oom_score_adj'],
+  ...['cap_add', 'cap_drop', 'security_opt', 'tty'],
+];
+
 export async function targetsOf(databases: Databases): Promise<Target[]> {
   const stack = await stackOf(databases.source);
   return databases.survey.databases.map((found) => targetOf(found, stack, databases));
@@ -44,7 +50,7 @@ function targetOf(found: FoundDatabase, stack: Stack, { source, survey, accepted
     container: (node, _nodes, variant) => containerOf(node, containers[node] as SystemContainer, found, variant),
     helpers: () => omit(helpers, nodes),
     ...defined({ image }),
-    programs: mapValues(containers, () => ({ server: 'linux' as const, ignore: ['/'] })),
+    programs: mapValues(containers, () => ({ server: 'linux' as const, ignore: ['/', ...withoutEffectOnData] })),
     reference: containerUses.asWritten,
     recordCalls: false,
     // A server that exits and is restarted costs what the clients see of that.

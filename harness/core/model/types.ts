@@ -407,7 +407,12 @@ export const unmaskedCpu = '(not masked)';
 export interface Provenance extends RecordedVariables {
   readonly images?: readonly UsedImage[];
   /** Set if the simulator ran Linux programs. A mount's `name` is its path in the container, and its `id` a digest of its files. */
-  readonly linux?: { readonly mounts: readonly UsedImage[]; readonly cpuFeatures: string };
+  readonly linux?: {
+    readonly mounts: readonly UsedImage[];
+    readonly cpuFeatures: string;
+    /** When the clocks started, in milliseconds since 1970, if mounted certificates are not valid on 2025-01-01. */
+    readonly epochMs?: number;
+  };
   /** What the simulator ran in place of an image that may hold another version, by node. */
   readonly standIns?: Readonly<Record<NodeId, string>>;
   /** The command after `--`, for a shell and without its secrets. It is only ever shown. */

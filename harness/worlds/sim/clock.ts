@@ -12,6 +12,8 @@ import type { Scheduler } from './scheduler.ts';
 export const epochMs = 1_735_689_600_000;
 
 export interface SimClock extends Clock {
+  /** The date at which `now` is 0, in milliseconds since 1970. */
+  readonly epochMs: number;
   /** Adds `offset` to the wall clock. */
   shift(offset: Nanos): void;
   /** Adds `ppm` parts per million to the wall clock's rate from now on. */
@@ -41,6 +43,7 @@ export function createClock(scheduler: Scheduler, random: Random, options: Clock
   const drifted = (): Nanos => (drift === 0 ? 0 : Math.floor((time() - driftingSince) * drift * 1e-6));
   const now = (): Nanos => elapsed() + offset + drifted();
   return {
+    epochMs: options.epochMs ?? epochMs,
     now,
     monotonic: () => base + elapsed(),
     shift(by) {

@@ -35,6 +35,8 @@ export interface ClockOptions {
   readonly driftPpm: number;
   /** The probability that the next millisecond begins right after a program has read the wall clock. Default: 0. */
   readonly tickChance?: number;
+  /** The date that programs see when the simulation starts, in milliseconds since 1970. Default: 1 January 2025. */
+  readonly epochMs?: number;
 }
 
 export interface SimOptions {

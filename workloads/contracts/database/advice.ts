@@ -16,8 +16,11 @@ const withoutSetting = {
 
 export function adviceOn({ cause, lostWrites, writes: { longest } }: FaultCost, layout: DatabaseLayout): Advice[] {
   const topics = topicsOf(cause);
+  // A power loss is a crash too, so it takes both to prevent its loss.
+  const adviceAbout = (topic: Topic): Omit<Advice, 'on'>[] =>
+    (topic === 'power' ? (['crash', 'power'] as const) : [topic]).flatMap((one) => layout.advice[one] ?? []);
   const firstOf = (on: Advice['on'], among: readonly Topic[]): Advice[] => {
-    const found = among.map((topic) => layout.advice[topic] ?? []).find(({ length }) => length > 0);
+    const found = among.map(adviceAbout).find(({ length }) => length > 0);
     return (found ?? [{ remedy: withoutSetting[on] }]).map((advice) => ({ on, ...advice }));
   };
   const ofLoss = lostWrites.total > 0 ? firstOf('loss', topics.loss) : [];

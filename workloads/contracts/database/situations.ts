@@ -19,7 +19,7 @@ export interface Words {
   readonly leader: string;
   readonly follower: string;
   /** All of them, with the matching form of a verb. */
-  all(one: string, several: string): string;
+  all(one: string, several: string, article?: string): string;
   readonly coordinators: string;
 }
 
@@ -28,7 +28,8 @@ export function wordsOf({ members, leaderName, coordinators }: DatabaseLayout): 
   return {
     leader: isSingle ? 'server' : (leaderName ?? 'member'),
     follower: { primary: 'replica', leader: 'follower', none: 'member' }[leaderName ?? 'none'],
-    all: (one, several) => (isSingle && coordinators === undefined ? `server ${one}` : `all servers ${several}`),
+    all: (one, several, article = '') =>
+      isSingle && coordinators === undefined ? `${article}server ${one}` : `all servers ${several}`,
     coordinators: coordinators?.name ?? '',
   };
 }
@@ -66,7 +67,7 @@ export const situations = {
   },
   'power-loss': {
     title: ({ all }) => all('loses power', 'lose power'),
-    loss: ['crash', 'power'],
+    loss: ['power'],
     outage: ['coldStart'],
   },
   recreate: {

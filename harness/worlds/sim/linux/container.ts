@@ -8,7 +8,6 @@ import { StringDecoder } from 'node:string_decoder';
 import { sumBy } from 'es-toolkit';
 import { milliseconds, seconds } from '#harness/core/model/define';
 import { assert, HarnessError } from '#harness/core/util/errors';
-import { epochMs } from '../clock.ts';
 import { StoppedCall } from '../node/fs/stopped-call.ts';
 import type { Cancel, Machine, RunningProgram } from '../programs/machine.ts';
 import { signalNumber } from '../programs/signals.ts';
@@ -167,6 +166,7 @@ export class Container implements RunningProgram {
   private boot(): void {
     const { machine, link, options } = this.system;
     const { random } = machine;
+    const { epochMs } = machine.clock;
     link.exchange();
     const rates = [random.pick(switchRates), random.pick(stallRates)];
     const logs = Number(this.log !== undefined);

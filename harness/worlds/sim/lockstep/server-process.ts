@@ -3,7 +3,6 @@ import { constants } from 'node:os';
 import { StringDecoder } from 'node:string_decoder';
 import type { Nanos } from '#harness/core/model/types';
 import { errorMessage, HarnessError } from '#harness/core/util/errors';
-import { epochMs } from '../clock.ts';
 import { serverUser } from '../native/scratch.ts';
 import type { Cancel, Listener, Machine, Stream, StreamEvents } from '../programs/machine.ts';
 import { type Addon, type Handle, type Report, readReport, reportBufferSize, type ServerEvent } from './addon.ts';
@@ -70,7 +69,7 @@ export class ServerProcess implements ConnectionOwner {
   step(): void {
     const { clock } = this.machine;
     const monotonic = Math.floor(clock.monotonic() / 1e3);
-    const wall = epochMs * 1e3 + Math.floor(clock.now() / 1e3);
+    const wall = clock.epochMs * 1e3 + Math.floor(clock.now() / 1e3);
     reportBuffer ??= Buffer.alloc(reportBufferSize);
     while (!this.isOver) {
       this.addon.step(this.handle, monotonic, wall, this.hangTimeoutMs, reportBuffer);

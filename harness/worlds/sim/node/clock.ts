@@ -5,7 +5,6 @@
  * ahead of the rest of the simulation.
  */
 import type { Nanos } from '#harness/core/model/types';
-import { epochMs } from '../clock.ts';
 import type { NodeProcess, Runtime } from './process.ts';
 
 const freeReadings = 10_000;
@@ -23,14 +22,14 @@ export class ProcessClock {
   constructor(owner: Pick<NodeProcess, 'machine' | 'refuse'>) {
     this.#owner = owner;
     this.#startedAt = owner.machine.clock.monotonic();
-    this.startedAtMs = epochMs + owner.machine.clock.now() / 1e6;
+    this.startedAtMs = owner.machine.clock.epochMs + owner.machine.clock.now() / 1e6;
   }
 
   /** The value of `Date.now()`. */
   nowMs(): number {
     if (++this.#readings > freeReadings) this.block(readingCost);
     const { clock } = this.#owner.machine;
-    const reading = epochMs + Math.floor(clock.now() / 1e6);
+    const reading = clock.epochMs + Math.floor(clock.now() / 1e6);
     clock.mayTick();
     return reading;
   }

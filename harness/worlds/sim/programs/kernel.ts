@@ -1,5 +1,6 @@
 /** What all simulated machines of a run share: time, the event loop, the network and the hash. */
 import type { NodeId } from '#harness/core/model/types';
+import { defined } from '#harness/core/util/defined';
 import { createForkingRandom, type Random } from '#harness/core/util/random';
 import { createClock } from '../clock.ts';
 import { createDisk } from '../disk/disk.ts';
@@ -75,7 +76,9 @@ export function createKernel(options: KernelOptions, maxHosts: number): Kernel {
     lineListeners: new Set(),
     fork,
     addHost({ id, program, observer, aliases = [], hasExactClock = false, limits = noLimits }) {
-      const clockOptions = hasExactClock ? { offset: 0, driftPpm: 0 } : { ...clockDefaults, ...options.clock };
+      const clockOptions = hasExactClock
+        ? { offset: 0, driftPpm: 0, ...defined({ epochMs: options.clock?.epochMs }) }
+        : { ...clockDefaults, ...options.clock };
       const host = new ProgramHost({
         id,
         index: internet.hosts.length,

@@ -34,7 +34,7 @@ export async function restartLeader({ clients, inject }: Stage): Promise<NodeId>
 
 export const powerLoss: DatabaseScenario = {
   name: 'power-loss',
-  about: ({ all }) => `While clients write, ${all('loses', 'lose')} power, and with it what was not synced.`,
+  about: ({ all }) => `While clients write, ${all('loses', 'lose', 'the ')} power, and with it what was not synced.`,
   appliesTo: () => true,
   lacks: ({ members, withDisks }) =>
     members.some((member) => withDisks.includes(member)) ? undefined : 'a server that keeps its data in a folder',
@@ -58,7 +58,8 @@ export const powerLoss: DatabaseScenario = {
 
 export const recreate: DatabaseScenario = {
   name: 'recreate',
-  about: ({ all }) => `As by \`docker compose down\` and \`up\`, ${all('gets a new container', 'get new containers')}.`,
+  about: ({ all }) =>
+    `As by \`docker compose down\` and \`up\`, ${all('gets a new container', 'get new containers', 'the ')}.`,
   appliesTo: () => true,
   lacks: ({ hasVolumes }) => (hasVolumes ? undefined : 'a volume for the data. Without one, a new container is empty'),
   nemeses: ['stop'],

@@ -7,7 +7,6 @@
  * from `O_TMPFILE` has a name with two slashes in a row, to which no path leads.
  */
 import { basename, dirname } from 'node:path';
-import { epochMs } from '../../clock.ts';
 import { createDisk, type SimDisk } from '../../disk/disk.ts';
 import type { FileContent } from '../../disk/file-content.ts';
 import { isWithin } from '../../node/fs/paths.ts';
@@ -23,8 +22,6 @@ import type { LinuxOptions } from '../options.ts';
 import { type FileSystem, fileSystems } from './file-systems.ts';
 import { Inode } from './inode.ts';
 import { childOf } from './walk.ts';
-
-const epoch = BigInt(epochMs) * 1_000_000n;
 
 const isHidden = (path: string): boolean => path.includes('//');
 
@@ -92,7 +89,8 @@ export class Tree {
 
   /** The wall clock, in nanoseconds since 1970. */
   now(): bigint {
-    return epoch + BigInt(Math.round(this.machine.clock.now()));
+    const { epochMs, now } = this.machine.clock;
+    return BigInt(epochMs) * 1_000_000n + BigInt(Math.round(now()));
   }
 
   nextNumber(): number {

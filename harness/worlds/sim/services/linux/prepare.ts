@@ -24,6 +24,7 @@ import type { LinuxPlan } from '../plan.ts';
 import { refusal } from '../refusal.ts';
 import { type Root, rootOf, whatNeedsImage } from './root.ts';
 import { linuxOptionsOf } from './settings.ts';
+import { startDateFor } from './start-date.ts';
 
 export type { ImageRequest };
 
@@ -79,6 +80,9 @@ export async function prepareLinux(
   const mounts = grouped(prepared, ({ options }) =>
     options.mounts.flatMap(({ at, layer }) => ('digest' in layer ? [[at, `${layer.digest}`] as const] : [])),
   );
+  const written = [...plans.values()].flatMap(({ container }) =>
+    (container.mounts ?? []).flatMap((mount) => ('content' in mount ? layerOf({ '/': textEntry(mount.content) }) : [])),
+  );
   const absent = images.filter(({ id }) => id === emptyRootId);
   const notices = absent.map(
     ({ name, containers }) =>
@@ -89,7 +93,7 @@ export async function prepareLinux(
   return {
     provenance: {
       images,
-      linux: { mounts, cpuFeatures },
+      linux: { mounts, cpuFeatures, ...defined({ epochMs: startDateFor([...sources.values(), ...written]) }) },
     },
     notices,
     deploy: (id, ofRun) => deploy(id, prepared, ofRun),
