@@ -11,8 +11,10 @@ import type { Source } from './source.ts';
 /** The built-in systems whose containers form a cluster by themselves, so that they can be searched as a Compose file can. */
 const searchedSystems = ['etcd', 'consul', 'zookeeper', 'nats'];
 
-const patternOfDatabase =
-  /^[a-z\d-]+\/(restart|leader-dies|leader-cut-off|promoted-restarts|follower-cut-off|coordinators-lost|power-loss|recreate|generated)$/;
+export const isOfDatabase = (pattern: string): boolean =>
+  /^[a-z\d-]+\/(restart|leader-dies|leader-cut-off|promoted-restarts|follower-cut-off|coordinators-lost|power-loss|recreate|generated)$/.test(
+    pattern,
+  );
 
 /**
  * Starts the stack to find its databases, if the command needs them.
@@ -66,7 +68,7 @@ async function sourceFor(
   );
   if (system === first && second === undefined && origins.search === 'flag') return { system };
   const isDefault = names.length === 0 && configFile === undefined && settings.grep === undefined;
-  if (!isDefault && !names.some((name) => !known.includes(name) && patternOfDatabase.test(name))) return undefined;
+  if (!isDefault && !names.some((name) => !known.includes(name) && isOfDatabase(name))) return undefined;
   const { findComposeFiles } = await import('./index.ts');
   return findComposeFiles(context.folder, context.variables) ?? (system === undefined ? undefined : { system });
 }

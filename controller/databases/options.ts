@@ -43,6 +43,8 @@ const repeated = { repeats: true, data: true } as const;
 export const databaseRows = {
   compose: optional({
     flags: '--compose <file>',
+    // PITCHPOLE_COMPOSE chooses the program that reads the file.
+    variable: 'PITCHPOLE_COMPOSE_FILE',
     about: 'Test the databases of this Compose file, or run the command after `--` against it. May be repeated',
     read: read.words,
     ...repeated,

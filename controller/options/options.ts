@@ -42,6 +42,7 @@ export type Origin = 'flag' | 'environment' | 'config' | 'default';
 
 /** The environment variable of a setting: `failOn` is `PITCHPOLE_FAIL_ON`. */
 export const variableOf = (name: string): string =>
+  (table[name as SettingName] as Row<unknown> | undefined)?.variable ??
   `PITCHPOLE_${name.replace(/[A-Z]/g, (letter) => `_${letter}`).toUpperCase()}`;
 
 /** Replaces parts of a setting's help text in one command. */

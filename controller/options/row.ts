@@ -20,6 +20,8 @@ export interface Row<T> {
   /** Maelstrom's name for the flag, with its own parser if the format differs. Accepted, but not shown in the help. */
   readonly also?: { readonly flags: string; readonly read?: Reader<T> };
   readonly about: string;
+  /** Its environment variable, if the usual name has another meaning. */
+  readonly variable?: string;
   /** Set by `inGroup`. */
   readonly group?: Group;
   readonly read: Reader<T>;

@@ -22,6 +22,7 @@ import { createLiveFile } from '../../reports/server/live.ts';
 import type { KnownFailure } from '../../targets/catalogue/definitions.ts';
 import type { Finding, SuiteResult } from '../../targets/catalogue/results.ts';
 import type { Context } from '../context.ts';
+import { isOfDatabase } from '../databases/choose.ts';
 import { allPatterns, type Project, warnOfUnknownKeys } from '../lookup.ts';
 import { configWarnings } from '../options/keys/config.ts';
 import type { Settings } from '../options/options.ts';
@@ -219,11 +220,15 @@ const pagesOnly = {
   failOn: undefined,
 } as const;
 
-function acceptanceOf(entries: readonly KnownFailure[], { registry }: Project) {
+function acceptanceOf(entries: readonly KnownFailure[], { registry, config, databaseFlags }: Project) {
   const configurable = Object.values(registry.targets).filter(({ configuration }) => configuration);
   const all = [
     ...(entries.length === 0 ? [] : allPatterns(registry).map(({ pattern }) => pattern.id)),
     ...configurable.flatMap(({ name }) => configPatternIds(name)),
+    // A command that starts no stack, such as `merge`, cannot know its databases.
+    ...(config.compose !== undefined && databaseFlags === undefined
+      ? entries.map(({ pattern }) => pattern).filter(isOfDatabase)
+      : []),
   ];
   return acceptance(entries, all, currentDay());
 }

@@ -34,5 +34,5 @@ function paragraphOf({ setting, remedy, price }: Advice): string {
   if (setting === undefined) return visible(sentences.join(' '));
   const { name, value, setAt } = setting;
   const place = setAt === undefined ? '' : ` (${setAt.file}:${setAt.line})`;
-  return visible([`\`${name}\` is ${value === '' ? 'empty' : `\`${value}\``}${place}.`, ...sentences].join(' '));
+  return visible([`\`${name}\` is ${value === '' ? 'not set' : `\`${value}\``}${place}.`, ...sentences].join(' '));
 }

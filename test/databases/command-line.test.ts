@@ -67,3 +67,8 @@ test.each([
     err: expect.stringContaining(message),
   });
 });
+
+test('PITCHPOLE_COMPOSE names no file', async () => {
+  const { out } = await runCli(folderWith(), ['run', '--show-config'], { PITCHPOLE_COMPOSE: 'built-in' });
+  expect(out).toMatch(/^compose +- +default$/m);
+});

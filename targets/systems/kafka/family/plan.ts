@@ -15,6 +15,7 @@ export function plan(cluster: readonly Instance<Facts>[], writes: Writes): Plan 
     ? setting('broker.session.timeout.ms', '9000')
     : setting('zookeeper.session.timeout.ms', '18000');
   const inSync = setting('min.insync.replicas', '1');
+  const flushing = setting('log.flush.interval.messages', 'unlimited');
   const isCombined = settings['process.roles']?.includes('controller') === true;
   const voters = isCombined ? settings['controller.quorum.voters']?.split(',').filter(Boolean).length || size : 0;
   const lacksVoters = size > 1 && isCombined && voters < 3;
@@ -48,7 +49,7 @@ export function plan(cluster: readonly Instance<Facts>[], writes: Writes): Plan 
     writing: `with \`acks=${writes.acks ?? 'all'}\`, to a topic with ${counted(replicas, 'replica')}`,
     advice: {
       power: remedyIf(settings['flush.messages'] !== '1', {
-        setting: setting('log.flush.interval.messages', 'unlimited'),
+        setting: { ...flushing, value: Number.isSafeInteger(Number(flushing.value)) ? flushing.value : 'unlimited' },
         remedy: 'Kafka relies on replicas that do not lose power together. If yours may, set it to `1`.',
         price: priceOfSync,
       }),

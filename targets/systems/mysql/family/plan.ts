@@ -127,9 +127,8 @@ function withGalera({ facts: { values, size } }: Server, members: readonly Serve
       follower: waiting,
       coldStart: [
         {
-          setting: { name: 'wsrep-new-cluster', value: 'a flag of one start' },
           remedy:
-            'No setting prevents this: when all members were down, exactly the right one must start with this flag, or none. Let the entry point pass it only if `grastate.dat` is missing or has `safe_to_bootstrap: 1`.',
+            'No setting prevents this: when all members were down, exactly the right one must start with `--wsrep-new-cluster`, or none. Let the entry point pass that only if `grastate.dat` is missing or has `safe_to_bootstrap: 1`.',
         },
       ],
     },

@@ -85,9 +85,9 @@ function plan(members: readonly Instance<Facts>[], writes: Writes): Plan {
     advice: {
       crash: unsynced,
       volume: remedyIf(!members.every(hasFixedName), {
-        setting: { name: 'hostname', value: 'the ID of the container' },
+        setting: { name: 'hostname', value: '' },
         remedy:
-          "A node's folder is named after its host, so a new container begins an empty one. Give the service a `hostname`.",
+          "A node's folder is named after its host, which is then the ID of its container. So a new container begins an empty one. Give the service a `hostname`.",
       }),
       detection:
         isQuorum || members.length === 1
