@@ -93,6 +93,3 @@ export function jsonIn<Body>({ status, text: body }: HttpAnswer): Body {
   if (status >= 200 && status < 300) return JSON.parse(body) as Body;
   throw new Error(`HTTP ${status}: ${body.replace(/\s+/g, ' ').trim().slice(0, 200)}`);
 }
-
-export const basicAuthorization = (user: string, password: string): string =>
-  `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`;

@@ -4,6 +4,7 @@
  *
  * - `between`: Aims the fault at one link, such as `['api', 'db']`. Each name is a node, a service, a role or a helper. `'next'` takes each link that carries traffic in turn. Default: no single link.
  * - `side`: Cuts these nodes off from the others, such as `['n1', 'n2']`. Default: `shape` decides.
+ * - `neutral`: With `side`, the nodes that keep their links to both sides, such as `['proxy']`. Default: none.
  * - `shape`: `halves`, `isolate-primary`, `isolate-random`, `majorities-ring`, `bridge`, `one-way` or `random`. Default: `halves`.
  * - `companions`: For `isolate-*`, the number of other nodes on the isolated side. Default: 0.
  * - `spare`: For `isolate-random`, `primary` excludes the primary from the pick. Default: `nobody`.
@@ -40,11 +41,27 @@ export const partition = defineNemesis({
   name: 'partition',
   about: 'partitions the network: into halves, around one node, as a ring or bridge, one-way, or on one link',
   needs: ['cut'],
-  options: ['between', 'side', 'shape', 'companions', 'spare', 'node', 'of', 'direction', 'role', 'patienceMs'],
+  options: [
+    'between',
+    'side',
+    'neutral',
+    'shape',
+    'companions',
+    'spare',
+    'node',
+    'of',
+    'direction',
+    'role',
+    'patienceMs',
+  ],
   validate(options, topology) {
-    const other = Object.keys(options).find((name) => name !== 'side' && name !== 'role');
+    const other = Object.keys(options).find((name) => !['side', 'neutral', 'role'].includes(name));
     if (options.side !== undefined && other !== undefined) refuse(other, options[other], 'Remove it, or `side`.');
     for (const side of [options.side ?? []].flat()) choiceOption({ side }, 'side', Object.keys(topology.roles), '');
+    if (options.neutral !== undefined && options.side === undefined)
+      refuse('neutral', options.neutral, 'Add `side`, or remove it.');
+    for (const neutral of [options.neutral ?? []].flat())
+      choiceOption({ neutral }, 'neutral', Object.keys(topology.roles), '');
     if (readBetween(options, topology) !== undefined) return;
     if (!Object.values(topology.roles).some((role) => role === options.node)) validateNode(options, 'node', topology);
     if (options.direction === 'requests' || options.direction === 'replies') validateLink(options, topology);
@@ -127,7 +144,7 @@ const builders: Readonly<Record<(typeof shapes)[number], CutBuilder>> = {
 
 const givenSide: CutBuilder = async (context, nodes, options) => {
   const side = nodes.filter((node) => [options.side].flat().includes(node));
-  const rest = nodes.filter((node) => !side.includes(node));
+  const rest = nodes.filter((node) => !side.includes(node) && ![options.neutral].flat().includes(node));
   if (side.length === 0 || rest.length === 0) return skipped(context, '`side` must leave nodes on both sides');
   return { ...split(nodes, [side, rest]), nodes: side };
 };

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { injectWith, nodesOf } from '../inject.fixture.ts';
 import { deaf, mute, separate } from './grudge.ts';
+import { partition } from './partition.ts';
 import { partitions } from './partitions.ts';
 
 const nodes = nodesOf(3);
@@ -48,4 +49,9 @@ test('without a leader, cuts each direction of one node, and still makes a long 
   const { grudges, log } = await injectWith(partitions, {}, { nodes: 3, durationMs: 10_000 });
   expect(nodes.map((node) => [mute(node, nodes), deaf(node, nodes)])).toContainEqual(grudges.slice(0, 2));
   expect(durations(log)[3]).toBeGreaterThan(2000);
+});
+
+test('a neutral node keeps its links to both sides', async () => {
+  const { grudges } = await injectWith(partition, { side: ['n1'], neutral: ['n3'] }, { nodes: 3 });
+  expect(grudges).toEqual([separate([['n1'], ['n2']])]);
 });

@@ -103,6 +103,8 @@ export interface Replicas {
   rolled?(): readonly NodeId[];
   /** Set if they have a primary. It has the role `leader`. */
   primary?(): NodeId;
+  /** The nodes through which clients reach that primary. Default: none. */
+  readonly gateways?: readonly NodeId[];
   /** How long another node may take to replace that primary by itself. Default: none does. */
   readonly failsOverWithin?: Nanos | undefined;
   /** The nemeses that may crash them now. They may always be cut off or paused. */

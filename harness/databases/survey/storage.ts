@@ -44,6 +44,6 @@ export function adviceOnVolume({ unkept }: Storage, container: SystemContainer, 
   const remedy =
     volumes.length === 0
       ? 'No volume of the file holds that folder. Mount one there.'
-      : `That folder is on no volume of the file, which mounts \`${volumes.join('` and `')}\`. Change the one to match the other.`;
+      : `That folder is on no volume of the file, which mounts \`${volumes.join('` and `')}\`. Move it into a volume, or mount one there.`;
   return unkept.map((value) => ({ setting: { name: dataSetting, value }, remedy }));
 }

@@ -2,6 +2,7 @@
 
 import { containerUses } from '#harness/core/model/database';
 import type { NodeId } from '#harness/core/model/types';
+import { without } from '#harness/core/util/groups';
 import { type FaultChoice, isolating, onEach } from '../../search/faults.ts';
 import type { Generation, Replicas } from '../../search/generation.ts';
 import { nemesesOfReplicas } from '../../search/moves.ts';
@@ -86,6 +87,7 @@ function replicasOf(stage: Stage): Replicas {
   return {
     nodes: () => members,
     groups: groupsOf(database),
+    gateways: without(database.gateways, serversOf(database)),
     ...(leaderName !== undefined && { primary: clients.leader }),
     failsOverWithin: how === 'automatic' ? failoverLimitOf(database) : undefined,
     crashes: () => crashesOf(database),

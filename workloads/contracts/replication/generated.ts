@@ -85,6 +85,7 @@ function replicasOf(set: ReplicaSet, routing: Routing, { allows }: Overlaps): Re
     allows,
     rolled: () => (promises.survives === undefined ? withoutPrimary() : [...members, ...otherNodesOf(set)]),
     primary: () => routing.primary,
+    gateways,
     failsOverWithin: includesPrimary && failsOverByItself(set) ? promises.failoverWithin : undefined,
     crashes: () => (promises.rejoins || !wasPrimaryReplaced(set) ? crashesOf(promises) : []),
     unpromised: unpromisedOf(set),

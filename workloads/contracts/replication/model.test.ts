@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type Draft, fault, historyOf, info, note, ok } from '#checkers/lib/history.fixture';
 import { milliseconds, seconds } from '#harness/core/model/define';
 import type { Json } from '#harness/core/model/types';
+import { episodeNote } from '#harness/core/search/round';
 import { createRandom } from '#harness/core/util/random';
 import { answerAt, givenOf, problemsOf, seeds, threeNodes, trafficOf, writeAt } from '../parts/rows/rows.fixture.ts';
 import { model } from './model.ts';
@@ -134,6 +135,27 @@ it.each([
   };
   expect(check(parts, { maxWritePause: seconds(2) })).toEqual(expected);
 });
+
+it.each([
+  ['has served since', [writeAt(1500, 1, 'proxy')], 3000, ['unavailable']],
+  ['has had its time', [], 9000, ['unavailable']],
+  ['may still be starting', [], 3000, []],
+])(
+  'holds `maxWritePause` against a gateway that crashed in the round before, and %s',
+  (_, served, length, expected) => {
+    const failures = Array.from({ length: length / 200 }, (_, count) =>
+      info('write', count + 2, 2100 + count * 200, 2110 + count * 200, { key: 'k', node: 'proxy' }),
+    );
+    const parts = {
+      faults: [fault('power', ['proxy'], 100, 1000), fault('partition', ['n3'], 2000, 2100 + length)],
+      events: [50, 1400].map((at) => note('n1', episodeNote, {}, at)),
+      operations: [...rolesAt(0, 'n1'), ...served, ...failures],
+    };
+    expect(check(parts, { maxWritePause: seconds(2), catchUpWithin: seconds(5), members: threeNodes })).toEqual(
+      expected,
+    );
+  },
+);
 
 it('calls it a slow failover if no member takes writes long after the primary is back', () => {
   const refused = Array.from({ length: 29 }, (_, turn) =>

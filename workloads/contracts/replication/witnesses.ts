@@ -79,10 +79,14 @@ function restartOfEach({ members }: ReplicaSet): RestartOfEach {
 const spareReplica = (set: ReplicaSet, longestPause: Nanos): Aim => ({
   name: 'maxWritePause',
   means: faultOf('partition'),
+  // Faults before this part of the history decide which writes the rule counts.
   isSeenIn: (history) =>
-    spareOutagesOf(history, set).some(({ faults, writes }) =>
-      faults.some(({ from, until }) =>
-        writes.some(({ calledAt }) => from + longestPause < calledAt && calledAt < until),
+    spareOutagesOf(set.soFar(), set).some(({ faults, writes: [first, ...later] }) =>
+      faults.some(
+        ({ id, from, until }) =>
+          first !== undefined &&
+          history.faults.some((fault) => fault.id === id) &&
+          later.some(({ calledAt }) => Math.max(from, first.calledAt) + longestPause < calledAt && calledAt < until),
       ),
     ),
   lackIn: () => untested('maxWritePause', 'no spare node was away for that long while clients wrote'),

@@ -8,6 +8,8 @@ import { refuseWrittenSteps } from '../written-steps.ts';
 import { fewAbilities as least, allAbilities as most } from './abilities.fixture.ts';
 import { drawRounds, drawTrial } from './rounds.ts';
 import { situationsIn } from './situations.ts';
+import { drawSwarm } from './swarm.ts';
+import { kindFor } from './wanted.ts';
 
 const trialsOf = (abilities: Abilities, length = 500) =>
   Array.from({ length }, (_, seed) => drawTrial(abilities, createRandom(seed), 1000));
@@ -121,4 +123,14 @@ it('makes a node lead after it has missed a flood, because only a leader may ans
 it('goes on with load alone if no fault is allowed', () => {
   const [, second, third] = drawRounds({ ...least, moves: ['return', 'silence'] }, createRandom(1), 1000);
   expect([second?.kind, third?.kind]).toEqual(['load without faults', 'load without faults']);
+});
+
+it('tests new addresses on each node of the first group, and restarts no other', () => {
+  const groups = [
+    { name: 'db', nodes: ['db1', 'db2', 'db3'], quorum: 2 },
+    { name: 'proxy', nodes: ['proxy'], quorum: 1 },
+  ];
+  const move = { do: 'roll', recreate: 'new-address' } as const;
+  const steps = kindFor({ do: 'move', move }).draw(drawSwarm({ ...most, groups }, createRandom(1)), 0);
+  expect(steps).toMatchObject([1, 2, 3].map(() => ({ group: 'db', move })));
 });

@@ -3,6 +3,7 @@
 import { groupsOf } from '#harness/core/util/groups';
 import type { Random } from '#harness/core/util/random';
 import type { Abilities } from '../abilities.ts';
+import type { Move } from '../moves.ts';
 import type { Means } from '../witnesses/aims.ts';
 import type { Wanted } from '../witnesses/witnesses.ts';
 import { allReturn, type RoundKind, repeat, silence } from './kind.ts';
@@ -95,6 +96,7 @@ function stepsFor({ abilities, random, between }: Swarm, means: Means): Draft[] 
     case 'damage':
       return [onceServed(between(0.5, 2), 'any', { do: 'damage', by: means.by })];
     case 'move':
+      if (means.move.do === 'roll') return rollOfFirstGroup(abilities, means.move, between(0.5, 1));
       return [onceServed(between(0.5, 1), 'leader', means.move), allReturn(Math.max(1000, between(0.5, 1.5)))];
     case 'lose-leader':
       return [
@@ -108,4 +110,10 @@ function stepsFor({ abilities, random, between }: Swarm, means: Means): Draft[] 
     case 'roll-back':
       return [onceServed(between(0.5, 1), 'any', { do: 'upgrade', back: false })];
   }
+}
+
+/** A node that caches addresses may never need that of one moved node, and forgets them all if it restarts too. */
+function rollOfFirstGroup({ groups: [first], stoppedNodes }: Abilities, move: Move, delayMs: number): Draft[] {
+  const step = { ...onceServed(delayMs, 'any', move), ...(first && { group: first.name }) };
+  return repeat(first?.nodes.length ?? stoppedNodes, () => [step]);
 }

@@ -2,7 +2,7 @@
 
 import { precedes } from '#harness/core/history/precedes';
 import { formatDuration } from '#harness/core/measure/format';
-import type { History, Nanos, Operation } from '#harness/core/model/types';
+import type { Fault, History, Nanos, Operation } from '#harness/core/model/types';
 import type { Checker } from '#harness/core/model/verdict';
 import { assert } from '#harness/core/util/errors';
 import { groupBy } from '#harness/core/util/groups';
@@ -16,7 +16,11 @@ import { firstClaimsOf } from './primaries.ts';
 import { timeToSettle } from './turmoil.ts';
 
 /** TCP doubles its pause between retransmissions, so a connection may stay silent for as long again as it was cut. */
-export const backoffOf = ({ faults }: History): Nanos =>
+export const backoffOf = ({
+  faults,
+}: {
+  readonly faults: readonly Pick<Fault, 'nemesis' | 'from' | 'until'>[];
+}): Nanos =>
   faults.reduce(
     (most, { nemesis, from, until = from }) => (nemesis === 'partition' ? Math.max(most, until - from) : most),
     0,

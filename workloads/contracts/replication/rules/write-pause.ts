@@ -16,6 +16,7 @@ import { countWhile } from '#harness/core/util/sorted';
 import { calledIn } from '#workloads/lib/timeline';
 import type { Given } from '../../parts/definition.ts';
 import { endOf, type Injected, isOk } from '../../parts/history.ts';
+import { never } from '../../parts/intervals.ts';
 import { limit, type Measurement } from '../../parts/limits.ts';
 import { faultsAndHooksOf, isHook } from '../../parts/rows/timeline.ts';
 import { groupsIn, membersOf, type Promises } from '../options.ts';
@@ -46,7 +47,8 @@ export function spareOutagesOf(history: History, given: Given<Promises>): SpareO
   const all = faultsAndHooksOf(history);
   const claims = firstClaimsOf(history);
   const members = membersOf(given);
-  const recovery = given.promises.catchUpWithin + backoffOf(history);
+  const recoveryOf = (fault: Injected): Nanos =>
+    fault.until + given.promises.catchUpWithin + backoffOf({ faults: [fault] });
   const starts = [0, ...episodesOf(history).map(({ from }) => from)];
   return starts.flatMap((start, position) => {
     const end = starts[position + 1] ?? history.endedAt;
@@ -55,16 +57,28 @@ export function spareOutagesOf(history: History, given: Given<Promises>): SpareO
     const primary = first && primaryAt(claims, first.from);
     if (first === undefined || primary === undefined) return [];
     // The end of a round shows that the members are back, but not that the other nodes are.
-    const recovering = all
-      .filter(({ from, until }) => from < start && until + recovery > first.from)
-      .flatMap(({ nodes }) => nodes.filter((node) => !members.includes(node)));
+    const recoveringAt = (time: Nanos): NodeId[] =>
+      all
+        .filter((fault) => fault.from < start && recoveryOf(fault) > time)
+        .flatMap(({ nodes }) => nodes.filter((node) => !members.includes(node)));
+    const recovering = recoveringAt(first.from);
     const needed = own.find((_, count) => !areSpare(own.slice(0, count + 1), primary, recovering, given));
     const faults = needed === undefined ? own : own.slice(0, own.indexOf(needed));
     const outage = { from: first.from, to: needed?.from ?? end };
-    const unfit = [...faults.flatMap(({ nodes }) => nodes), ...recovering, ...members.filter((one) => one !== primary)];
-    const writes = calledIn(history.operations, outage).filter(
+    const unfit = [...faults.flatMap(({ nodes }) => nodes), ...members.filter((one) => one !== primary)];
+    const ofRound = calledIn(history.operations, { from: start, to: outage.to }).filter(
       ({ action, node }) => action === 'write' && !unfit.includes(node),
     );
+    // A gateway that has served in this round is back.
+    const served = new Map(
+      ofRound
+        .filter(isOk)
+        .toReversed()
+        .map((write) => [write.node, endOf(write)]),
+    );
+    const isBack = ({ node, calledAt }: Operation): boolean =>
+      !recovering.includes(node) || (served.get(node) ?? never) <= calledAt || !recoveringAt(calledAt).includes(node);
+    const writes = ofRound.filter((write) => write.calledAt >= outage.from && isBack(write));
     return faults.length === 0 ? [] : { ...outage, faults, writes };
   });
 }

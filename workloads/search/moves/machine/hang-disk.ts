@@ -18,7 +18,8 @@ export const hangDisk: MoveDefinition<'hang-disk'> = {
   effect: {
     name: 'held syncs',
     countIn: countHeldSyncs,
-    lackAt: (place) => `the hanging disk on ${place} held no sync: give its round a \`rate\``,
+    lackAt: (place) =>
+      `the hanging disk on ${place} held no sync: give its round a \`rate\`. In a simulated Node.js program, \`fsyncSync\` does not hang`,
   },
   reaches: 'any group',
   play,

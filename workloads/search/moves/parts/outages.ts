@@ -21,7 +21,7 @@ async function beginOutage(
   options: JsonObject,
 ): Promise<Disruption[]> {
   const { search, disruptions } = round;
-  const fault = await search.tryInject(nemesis, options);
+  const fault = await search.tryInject(nemesis, (nemesis === 'partition' && sparingGateways(search, nodes)) || options);
   if (fault === undefined) return [];
   if (nemesis !== 'partition') nodes.forEach(search.leaders.forget);
   const heal = async (): Promise<void> => {
@@ -34,6 +34,16 @@ async function beginOutage(
   const outage: Disruption = { kind: 'outage', nemesis, nodes, heal };
   disruptions.add(outage);
   return [outage];
+}
+
+/** Clients reach a primary that is cut off. Behind gateways, they do so only if those keep their links to it, so half the time they do. */
+function sparingGateways(
+  { generation: { replicas }, random }: PlayState,
+  side: readonly NodeId[],
+): JsonObject | undefined {
+  const neutral = replicas?.gateways?.filter((node) => !side.includes(node)) ?? [];
+  const hasPrimary = side.some((node) => node === replicas?.primary?.());
+  return hasPrimary && neutral.length > 0 && random.chance(0.5) ? { side, neutral } : undefined;
 }
 
 /** Asks the nodes that have just returned for the newest write, if followers serve reads. They have not had time to catch up. */
