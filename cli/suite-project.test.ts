@@ -72,7 +72,7 @@ test.each([
   ['run -- consensos', 'Did you mean `consensus`'],
   ['run -- npm test', 'no Compose file'],
   ['run consensus --allow-suite-failure', '--allow-suite-failure does not apply'],
-  ['run consensus --compose a.yaml', 'only to a command'],
+  ['run consensus --compose a.yaml', 'There is no Compose file at'],
   ['run --compose a.yaml -- npm test', 'There is no Compose file at'],
   ['run -w sim -- npm test', 'cannot be combined with -w sim'],
   ['replay consensus/split-brain -- npm test', 'not the history of a run with a command'],

@@ -4,7 +4,8 @@ import { dirname, resolve } from 'node:path';
 import { pick } from 'es-toolkit';
 import type { Context } from '../context.ts';
 import { filterNames, type Project } from '../lookup.ts';
-import { type ResolvedSettings, resolveSettings } from '../options/options.ts';
+import { type ResolvedSettings, resolveSettings, settingsWith } from '../options/options.ts';
+import { refuseInapplicable } from '../options/refuse.ts';
 import { databaseRows } from './options.ts';
 import type { Source } from './source.ts';
 
@@ -33,7 +34,7 @@ export async function withDatabases(
 }
 
 /** The same for a command that repeats a run of this pattern, and so has only some of the flags of `run`. */
-export function withDatabaseOf(
+export async function withDatabaseOf(
   context: Context,
   project: Project,
   pattern: string | undefined,
@@ -42,9 +43,11 @@ export function withDatabaseOf(
   const own = pick(flags as Record<string, unknown>, ['world', 'allowAddress', ...Object.keys(databaseRows)]);
   const resolved = resolveSettings(own, context.variables, { ...project.config });
   const isKnown = pattern === undefined || filterNames(project.registry).includes(pattern);
-  return isKnown && resolved.origins.compose !== 'flag'
-    ? Promise.resolve(project)
-    : withDatabases(context, project, pattern === undefined ? [] : [pattern], resolved);
+  const needsStack = !isKnown || resolved.origins.compose === 'flag';
+  const whole = needsStack ? await withDatabases(context, project, [pattern ?? []].flat(), resolved) : project;
+  if (whole === project)
+    refuseInapplicable([{ name: `${pattern}`, scopes: ['load'] }], resolved, settingsWith('needsDatabase'));
+  return whole;
 }
 
 async function sourceFor(

@@ -28,6 +28,18 @@ test('a cluster of etcd loses the data that is beside its volumes', async () => 
   expect(settings['etcd/recreate']).toContain('data-dir');
 });
 
+test('a server gets a private address, as with Compose', async () => {
+  const folder = await folderOf('redis');
+  const command = 'sh -c \'hostname -i | grep -E "^(10|172|192.168)[.]" && exec redis-server --protected-mode no\'';
+  writeFileSync(join(folder, 'more.yaml'), JSON.stringify({ services: { cache: { command } } }));
+  const { code, out, err } = await run(
+    ['run', '--list', '--compose', 'compose.yaml', '--compose', 'more.yaml'],
+    folder,
+  );
+  expect(code, err).toBe(0);
+  expect(out).toMatch(/^cache\/power-loss$.*About \d+ s in all/ms);
+});
+
 test('a wrong login is refused without being repeated', async () => {
   const { code, out, err } = await run(['run', '--login', ':not-the-one'], await folderOf('redis'));
   expect(code).toBe(64);
@@ -40,6 +52,14 @@ test('a stack without a known server does not pass', async () => {
   const file = join(folder, 'compose.yaml');
   writeFileSync(file, readFileSync(file, 'utf8').replace(/command: .*/, 'command: sleep 100000'));
   const { code, err } = await run(['run'], folder);
-  expect(code).toBe(64);
+  expect(code).toBe(3);
   expect(err).toContain('compose.yaml has no database that pitchpole knows: cache, because it listens on no port');
+});
+
+test('a database that does not start keeps the others from passing', async () => {
+  const folder = await folderOf('redis');
+  writeFileSync(join(folder, 'more.yaml'), 'services:\n  broken: { image: "redis:7", command: --no-such-setting 1 }\n');
+  const { code, err } = await run(['run', ...safe, '--compose', 'more.yaml'], folder);
+  expect(code).toBe(64);
+  expect(err).toContain('broken exited with code 1');
 });

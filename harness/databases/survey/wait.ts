@@ -62,10 +62,11 @@ export function createWait(stack: OpenStack, options: WaitOptions): () => Promis
       const quietFor = performance.now() - last.changedAt;
       const isOverdue = performance.now() - start > times.all;
       refuseLockedPorts(settled);
-      if (quietFor > times.crashes || isOverdue) refuseFailedServers(look, families);
-      if (gap !== undefined && isOverdue) throw notFormed(gap);
       const unexplained = unexplainedIn(look);
-      if (gap === undefined && (quietFor > quietTimeFor(unexplained, families) || isOverdue)) return settled;
+      const isSettled = gap === undefined && (quietFor > quietTimeFor(unexplained, families) || isOverdue);
+      if (isSettled || quietFor > times.crashes || isOverdue) refuseFailedServers(look, families);
+      if (gap !== undefined && isOverdue) throw notFormed(gap);
+      if (isSettled) return settled;
       if (performance.now() < newsAt) continue;
       newsAt += times.betweenNews;
       if (gap !== undefined) progress(`waiting, because ${gap}`);

@@ -4,22 +4,33 @@ import { type Engine, reasonOf } from '../engine/engine.ts';
 
 /** The /24 networks from 198.19.0.0 on. The last ones of the range are left out, because OrbStack has used one for itself. */
 const subnetCount = 240;
+/** Another run may take the subnet that the engine has just offered. */
+const offersToTry = 4;
+
+export interface NetworkOptions {
+  /** Let the connections that `boundary.ts` allows reach other hosts. Default: false. */
+  readonly masquerades?: boolean | undefined;
+  /**
+   * Take the addresses from the engine's own pools, as Compose does. Servers rely on those being private: Consul finds its
+   * address that way, and MySQL's Group Replication admits no others. Default: false.
+   */
+  readonly usesPools?: boolean;
+}
 
 /**
- * The addresses come from the range that RFC 2544 reserves for benchmarks, so they do not shadow a network of the host. Choosing
- * the subnet also lets nodes keep their addresses across restarts.
- *
- * @param masquerades let the connections that `boundary.ts` allows reach other hosts
+ * By default, the addresses come from the range that RFC 2544 reserves for benchmarks, so they do not shadow a network of the host.
+ * Naming the subnet also lets nodes keep their addresses across restarts.
  */
 export async function createNetwork(
   engine: Engine,
   name: string,
   Labels: Record<string, string>,
-  masquerades = false,
+  { masquerades = false, usesPools = false }: NetworkOptions = {},
 ): Promise<{ name: string; prefix: string }> {
   const first = randomInt(subnetCount);
   for (let attempt = 0; attempt < subnetCount; attempt++) {
-    const prefix = `198.19.${(first + attempt) % subnetCount}`;
+    const offered = usesPools && attempt < offersToTry ? await offeredPrefix(engine, name, Labels) : undefined;
+    const prefix = offered ?? `198.19.${(first + attempt) % subnetCount}`;
     try {
       await engine.createNetwork({
         Name: name,
@@ -39,6 +50,21 @@ export async function createNetwork(
     }
   }
   throw new Error(`all of pitchpole's ${subnetCount} networks in 198.19.0.0/16 are in use`);
+}
+
+/** An engine tells which subnet it would choose only by making a network. Undefined if it has none left, or only small ones. */
+async function offeredPrefix(
+  engine: Engine,
+  name: string,
+  Labels: Record<string, string>,
+): Promise<string | undefined> {
+  const network = await engine
+    .createNetwork({ Name: `${name}-offer`, Driver: 'bridge', Labels })
+    .catch(() => undefined);
+  if (network === undefined) return undefined;
+  const { IPAM } = await network.inspect().finally(() => network.remove());
+  const [, prefix, length] = /^(\d+\.\d+\.\d+)\.0\/(\d+)$/.exec(IPAM?.Config?.[0]?.Subnet ?? '') ?? [];
+  return Number(length) <= 24 ? prefix : undefined;
 }
 
 /** Matches the errors of Docker and Podman (netavark, CNI) for a subnet that is in use. Exported for its test. */

@@ -144,12 +144,10 @@ async function create(
 ): Promise<Map<NodeId, Promise<StartingContainer>>> {
   const { engine, run, labels, target, variant, roles, seed, prepared } = options;
   const isolated = isIsolated(target);
-  const { name: network, prefix } = await createNetwork(
-    engine,
-    `pitchpole-${run}`,
-    labels,
-    options.boundary?.hasOpenings,
-  );
+  const { name: network, prefix } = await createNetwork(engine, `pitchpole-${run}`, labels, {
+    masquerades: options.boundary?.hasOpenings,
+    usesPools: [...prepared.settings.values()].some(({ dockerDefaults }) => dockerDefaults),
+  });
   const addresses = Object.fromEntries(prepared.all.map((id, index) => [id, `${prefix}.${index + 11}`]));
   const wallEpoch = Date.now();
   const settingOf = (self: NodeId): SystemContainer =>
