@@ -20,7 +20,9 @@ test('the clock starts when the youngest certificate is valid', () => {
     '/key.pem': textEntry('a key'),
   });
   expect(startDateFor([folder])).toBe(Date.parse('2026-05-01T01:00:00.000Z'));
-  expect(startDateFor([folder, layerOf({ '/': validFrom('2026-07-01') })])).toBe(Date.parse('2026-07-01T01:00:00.000Z'));
+  expect(startDateFor([folder, layerOf({ '/': validFrom('2026-07-01') })])).toBe(
+    Date.parse('2026-07-01T01:00:00.000Z'),
+  );
 });
 
 test('older certificates leave the usual date', () => {
