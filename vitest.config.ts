@@ -36,7 +36,7 @@ const all = ['{harness,controller,cli,api,checkers,nemeses,workloads,targets,rep
  * processes, because loading the modules again for each file takes longer than most tests.
  */
 const isolated = [
-  'controller/options/offline.test.ts',
+  'controller/{fresh-modules,options/offline}.test.ts',
   'controller/running/{clusters,run}.test.ts',
   'harness/worlds/compose/{compose-file,differential,variable-uses}.test.ts',
   'harness/worlds/docker/{other-engines,clients/client-ports,engine/credentials,nodes/container-node}.test.ts',

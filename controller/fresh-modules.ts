@@ -58,13 +58,14 @@ export const hasTooManyModules = (): boolean => leftBehind > maxLeftBehind;
 const resolve: ResolveHookSync = (specifier, context, nextResolve) => {
   const resolved = nextResolve(specifier, context);
   const file = fileOf(resolved.url);
-  if (file === undefined || !isReloadable(file) || !isForConfig(fileOf(context.parentURL))) return resolved;
-  if (!noted.has(file)) leftBehind++;
-  noted.add(file);
-  if (generation === 0) return resolved;
+  if (file === undefined || !isReloadable(file)) return resolved;
+  const isNoted = isForConfig(fileOf(context.parentURL));
+  if (isNoted && !noted.has(file)) leftBehind++;
+  if (isNoted) noted.add(file);
   // An import of CommonJS puts empty entries for its re-exports into the cache. `require` would return those, if it has seen the files before.
   const importsCommonJs = context.conditions.includes('import') && resolved.format !== 'module';
   if (importsCommonJs && removedFromCache.has(file)) requireHere(file);
+  if (!isNoted || generation === 0) return resolved;
   const url = new URL(resolved.url);
   url.searchParams.set(loadParameter, String(generation));
   return { ...resolved, url: url.href };
