@@ -282,7 +282,10 @@ export const checks: Readonly<Record<string, readonly Check[]>> = {
     { command: 'npx pitchpole run', exit: 1, shows: /sessions\/restart +PASS.*`appendfsync` is `everysec`/s },
     { command: 'npx pitchpole run --max-loss 2s --max-downtime 30s', shows: /^3 PASS/m },
     { command: 'npx pitchpole new --max-loss 2s --max-downtime 30s', after: 'grep "maxLoss: .2s" pitchpole.config.ts' },
-    { command: 'npx pitchpole run sessions/generated -w sim --search 2m', ...passes('sessions/generated') },
+    {
+      command: 'npx pitchpole run sessions/generated -w sim --search 2m',
+      shows: /sessions\/generated +PASS \(partial\)/,
+    },
   ],
 
   'test-a-library.md': [

@@ -38,7 +38,7 @@ function topicsOf(cause: Cause): Topics {
   if (cause.kind === 'named') return situations[cause.name as SituationName];
   if (cause.kind !== 'fault') return { loss: ['crash', 'replication', 'power'], outage: [] };
   if (cause.group !== undefined) return situations['coordinators-lost'];
-  if (cause.nemesis === 'power') return situations['power-loss'];
+  if (cause.nemesis === 'power' || cause.nemesis === 'crash-point') return situations['power-loss'];
   if (cause.role === 'follower' || cause.role === 'followers') return situations['follower-cut-off'];
   return situations[cause.nemesis === 'kill' ? 'restart' : 'leader-cut-off'];
 }

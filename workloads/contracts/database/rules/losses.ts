@@ -6,7 +6,7 @@ import { counted, formatCount, formatDuration } from '#harness/core/measure/form
 import { seconds } from '#harness/core/model/define';
 import type { History, Nanos, Operation } from '#harness/core/model/types';
 import { type Anomaly, abstained, type Checker, invalid, measured, valid } from '#harness/core/model/verdict';
-import { endOf, successesOf } from '../../parts/history.ts';
+import { endOf, injected, successesOf } from '../../parts/history.ts';
 import type { Database } from '../options.ts';
 import { auditsIn, type Loss, lossesIn } from './audits.ts';
 import { claimsIn } from './roles.ts';
@@ -54,14 +54,17 @@ function isBreach(loss: Loss, history: History, { maxLoss }: Database): boolean 
   return maxLoss === 0 || (spanOf(loss, history) > maxLoss && !isAmidFaults(loss, history));
 }
 
-/** The longest time whose writes are lost. */
+/** The longest time whose writes are lost. Two crashes in a row lose adjacent writes, and each has its own budget. */
 function spanOf({ read, writes }: Loss, history: History): Nanos {
   const lost = new Set(writes);
   const all = acknowledgedBefore(read, history).sort((a, b) => endOf(a) - endOf(b));
+  const crashes = injected(history, 'kill', 'power', 'crash-point').map(({ from }) => from);
   let longest = 0;
   let run: { readonly from: Nanos; readonly to: Nanos } | undefined;
   for (const write of all) {
     const at = endOf(write);
+    const previous = run?.to ?? at;
+    if (crashes.some((crash) => previous < crash && crash <= write.calledAt)) run = undefined;
     if (lost.has(write)) run = { from: run?.from ?? at, to: at };
     else if (run !== undefined && at - run.to > longestGap) run = undefined;
     longest = Math.max(longest, run === undefined ? 0 : run.to - run.from);

@@ -55,6 +55,16 @@ test.each([
   expect(anomaliesIn(operations, { maxLoss: seconds(2) })).toEqual(expected);
 });
 
+test.each([
+  ['power', []],
+  ['pause', ['lost-write']],
+])('with a budget of 2 s, a loss of 3 s with a fault of the kind %s in its middle', (nemesis, expected) => {
+  const all = range(1, 80);
+  const operations = [...all.map(add), read(all.filter((value) => value < 10 || value > 40))];
+  const faults = [fault(nemesis, ['n1'], 2550, 2560), fault('power', ['n1'], 4050, 4060)];
+  expect(anomaliesIn(operations, { maxLoss: seconds(2) }, { faults })).toEqual(expected);
+});
+
 test('a loss while two members claim to lead is a split brain too', () => {
   const claims = ['n1', 'n2'].flatMap((node) =>
     [0, 500].map((at) => ok('getRole', null, 'leader', at, at + 5, { node })),
