@@ -52,7 +52,7 @@ export function forgetModules(): void {
   generation++;
 }
 
-/** Whether so many modules that Node.js cannot unload have piled up that this thread should be replaced. */
+/** Whether this thread should be replaced, because it has many modules that Node.js cannot unload. */
 export const hasTooManyModules = (): boolean => leftBehind > maxLeftBehind;
 
 const resolve: ResolveHookSync = (specifier, context, nextResolve) => {
