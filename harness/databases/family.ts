@@ -67,10 +67,14 @@ export interface Port {
   readonly tls?: ConnectionOptions | undefined;
 }
 
-export interface Endpoint extends Port {
+/** All that a driver needs to connect. */
+export interface Entrance extends Port {
+  readonly login: Login;
+}
+
+export interface Endpoint extends Entrance {
   /** A key of `Family.protocols`. */
   readonly protocol: string;
-  readonly login: Login;
 }
 
 export interface Login {
@@ -80,6 +84,8 @@ export interface Login {
   /** Also a virtual host. Default: the family's choice. */
   readonly database?: string | undefined;
 }
+
+export const noLogin: Login = { user: '', password: '' };
 
 export class LoginRefused extends Error {}
 

@@ -1,12 +1,14 @@
 /** Starts and inspects Consul servers. */
 import type { System } from '#harness/core/model/target';
-import { request } from '../parts/http.ts';
+import { withSession } from '../parts/session-client.ts';
 import { script, writeFile } from '../parts/shell.ts';
-import { put } from './client.ts';
+import { connect, isLeader } from './connection.ts';
 
 export const port = 8500;
 export const program = '/opt/consul/conda/bin/consul';
 export const startAgent = `exec ${program} agent -bind "$(hostname -i)"`;
+
+const withAgent = withSession(connect);
 
 export const system: System = {
   image: {
@@ -41,10 +43,8 @@ export const system: System = {
     };
   },
   async inspect(address) {
-    const { Stats } = await request<{ Stats: { raft: { state: string; term: string } } }>(address, '/v1/agent/self', {
-      method: 'GET',
-    });
-    return { leads: Stats.raft.state === 'Leader', term: Number(Stats.raft.term) };
+    const agent = await withAgent(address, ({ describe }) => describe());
+    return { leads: isLeader(agent), term: Number(agent.Stats.raft?.term) };
   },
-  ready: (address) => put(address, 'ready', true),
+  ready: (address) => withAgent(address, ({ put }) => put('ready', true)),
 };

@@ -115,7 +115,7 @@ export const transactionClient: ClientFactory = (connection, variant) =>
 const listOf = (base64: string | undefined): readonly Json[] =>
   base64 === undefined ? [] : (parse(base64) as readonly Json[]);
 
-type Call = <T>(path: string, body: Json, waitMs?: number) => Promise<T>;
+type Call = <T>(path: string, body: object, waitMs?: number) => Promise<T>;
 
 const client = (connection: Connection, perform: (invocation: Invocation, call: Call) => Promise<Completion>) =>
   promisedClient(async (invocation) => {

@@ -8,7 +8,7 @@
 import type { ImageRecipe, System } from '#harness/core/model/target';
 import type { Json, NodeId } from '#harness/core/model/types';
 import { fetchJson } from '../parts/http.ts';
-import { post } from './gateway.ts';
+import { post, type Status } from './gateway.ts';
 
 /** Serves gRPC and its JSON gateway. */
 export const clientPort = 2379;
@@ -101,14 +101,5 @@ const confirmsQuorum = (address: string): Promise<boolean> =>
     () => true,
     () => false,
   );
-
-/** 64-bit numbers arrive as strings, and zero values are omitted. */
-interface Status {
-  readonly header: { readonly member_id: string; readonly revision?: string };
-  readonly leader?: string;
-  readonly raftTerm?: string;
-  readonly raftIndex?: string;
-  readonly dbSize?: string;
-}
 
 const flag = (name: string, value: string | number): string[] => [`--${name}`, String(value)];

@@ -1,6 +1,24 @@
 /** Calls the v3 JSON gateway of one etcd member, without retries or failover. */
-import type { Json } from '#harness/core/model/types';
-import { fetchJson, HttpError } from '../parts/http.ts';
+import { errorMessage } from '#harness/core/util/errors';
+import { type Entrance, noLogin } from '#harness/databases/family';
+import { type HttpAnswer, openHttp, portOf } from '#harness/databases/wire';
+import { withTimeout } from '../parts/library.ts';
+import { type Session, withPooledSession } from '../parts/session-client.ts';
+
+export interface Gateway extends Session {
+  /** @throws GatewayError */
+  post<Answer>(path: string, body: object): Promise<Answer>;
+}
+
+/** 64-bit numbers arrive as strings, and zero values are omitted. */
+export interface Status {
+  readonly header: { readonly member_id: string; readonly cluster_id: string; readonly revision?: string };
+  readonly version: string;
+  readonly leader?: string;
+  readonly raftTerm?: string;
+  readonly raftIndex?: string;
+  readonly dbSize?: string;
+}
 
 /** A request that did not succeed. `classify` decides whether it may have taken effect. */
 export class GatewayError extends Error {
@@ -14,33 +32,45 @@ export class GatewayError extends Error {
   }
 }
 
-/** @throws GatewayError */
-export async function post<T>(address: string, path: string, body: Json, timeoutMs: number): Promise<T> {
+export async function open(entrance: Entrance): Promise<Gateway> {
+  const { user, password } = entrance.login;
+  const http = openHttp(entrance);
+  const headers: Record<string, string> = {};
+  async function post<Answer>(path: string, body: object): Promise<Answer> {
+    const answer = await http.send('POST', `/v3/${path}`, JSON.stringify(body), headers).catch((error: unknown) => {
+      throw new GatewayError(String(Object(error).code), errorMessage(error));
+    });
+    if (answer.status !== 200) throw serverError(answer);
+    return JSON.parse(answer.text) as Answer;
+  }
   try {
-    const headers = { 'content-type': 'text/plain;charset=UTF-8' };
-    return await fetchJson<T>(address, `/v3/${path}`, { body, headers, timeoutMs });
+    if (user !== '')
+      headers.authorization = (await post<{ token: string }>('auth/authenticate', { name: user, password })).token;
+    return { post, isOpen: () => true, end: http.close };
   } catch (error) {
-    // A successful response that is not JSON is a bug, not an outcome of the operation.
-    if (error instanceof SyntaxError) throw error;
-    throw error instanceof HttpError ? serverError(error.status, error.body) : connectionError(error);
+    http.close();
+    throw error;
   }
 }
 
-function connectionError(error: unknown): GatewayError {
-  if (!(error instanceof Error)) return new GatewayError('unknown', String(error));
-  const cause = error.cause;
-  if (cause instanceof Error) {
-    return new GatewayError('code' in cause ? String(cause.code) : cause.name, cause.message || error.message);
-  }
-  return new GatewayError(error.name, error.message);
-}
+const withGateway = withPooledSession((address) => open({ ...portOf(address), login: noLogin }));
 
-function serverError(status: number, text: string): GatewayError {
+/** One request without a login. @throws GatewayError */
+export const post = <Answer>(address: string, path: string, body: object, timeoutMs: number): Promise<Answer> =>
+  withGateway(address, (gateway) => withTimeout(gateway.post<Answer>(path, body), timeoutMs)).catch(
+    (error: unknown) => {
+      // A successful response that is not JSON is a bug, not an outcome of the operation.
+      const isOwn = error instanceof GatewayError || error instanceof SyntaxError;
+      throw isOwn ? error : new GatewayError('TimeoutError', errorMessage(error));
+    },
+  );
+
+function serverError({ status, text }: HttpAnswer): GatewayError {
   try {
-    const { code, error } = JSON.parse(text) as { code?: number; error?: string };
-    return new GatewayError(String(code ?? status), error ?? text);
+    const { code, error, message } = JSON.parse(text) as { code?: number; error?: string; message?: string };
+    return new GatewayError(String(code ?? status), error ?? message ?? text);
   } catch {
-    return new GatewayError(`HTTP ${status}`, text.slice(0, 200));
+    return new GatewayError(`HTTP ${status}`, text.trim().slice(0, 200));
   }
 }
 

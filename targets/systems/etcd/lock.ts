@@ -8,7 +8,7 @@ import { encode, parse, type Range } from './client.ts';
 import { post } from './gateway.ts';
 
 function locksAt(address: string): Locks {
-  const call = <T>(path: string, body: Json): Promise<T> => post(address, path, body, 2000);
+  const call = <T>(path: string, body: object): Promise<T> => post(address, path, body, 2000);
   const putAt = (key: string, revision: number, value: Json, lease = '0') =>
     call<{ readonly succeeded?: boolean; readonly header: { readonly revision: string } }>('kv/txn', {
       compare: [{ key: encode(key), target: 'MOD', result: 'EQUAL', mod_revision: revision }],

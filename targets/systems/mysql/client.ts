@@ -2,12 +2,13 @@
 
 import type { Json } from '#harness/core/model/types';
 import { errorMessage } from '#harness/core/util/errors';
+import { portOf } from '#harness/databases/wire';
 import { type ActionContext, casAction, clientsOf, Refusal } from '../parts/actions.ts';
-import { load, withTimeout } from '../parts/library.ts';
+import { withTimeout } from '../parts/library.ts';
 import { withSession } from '../parts/session-client.ts';
 import type { Login } from '../sql/dialect.ts';
+import { open } from './connection.ts';
 
-export const library = 'mysql2';
 const catalogueLogin: Login = { user: 'client', password: '', database: '' };
 
 /** ER_OPTION_PREVENTS_STATEMENT: the server is a read-only replica. */
@@ -27,36 +28,18 @@ export const tables = [
 type Rows = readonly Readonly<Record<string, Json>>[];
 
 export async function connect(address: string, timeoutMs = 2000, login = catalogueLogin) {
-  const [host = '', port] = address.split(':');
-  // A single connection never retries or reconnects, unlike a pool.
-  const connection = load<typeof import('mysql2')>(library).createConnection({
-    host,
-    port: Number(port),
-    ...login,
-  });
-  // Newer drivers log in to MySQL 8 and later only with this. Older ones warn of it, if it is given as an option.
-  Object.assign(connection.config, { allowPublicKeyRetrieval: true });
-  let isOpen = true;
-  const end = (): void => {
-    isOpen = false;
-    connection.destroy();
-  };
-  connection.on('error', end);
+  const { connection, isOpen, end } = await open({ ...portOf(address), login }, timeoutMs);
   const query = async <T = Rows>(text: string, ...values: Json[]): Promise<T> => {
     const [result] = await withTimeout(connection.promise().query(text, values), timeoutMs).catch((error: unknown) => {
       throw errorNumberOf(error) === readOnly ? new Refusal(errorMessage(error)) : error;
     });
     return result as T;
   };
-  await withTimeout(connection.promise().connect(), timeoutMs).catch((error: unknown) => {
-    end();
-    throw error;
-  });
   const register = async (key: string): Promise<Json> =>
     (await query('select v from t.registers where k = ?', key))[0]?.v ?? null;
   /** Unlike `end`, it leaves no warning in the server's log. */
   const logOut = (): void => connection.end(end);
-  return { query, register, isOpen: () => isOpen, end, logOut };
+  return { query, register, isOpen, end, logOut };
 }
 
 export const queryOnce = (address: string, text: string): Promise<Rows> =>

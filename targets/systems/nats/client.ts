@@ -1,53 +1,33 @@
-/** Clients of one NATS server. They call the JetStream API with plain requests, so that nothing is retried. */
+/** The client of the patterns. */
 import type { Json } from '#harness/core/model/types';
+import { noLogin } from '#harness/databases/family';
+import { portOf } from '#harness/databases/wire';
 import { clientsOf } from '../parts/actions.ts';
-import { load } from '../parts/library.ts';
+import { ask, close, errorCodes, isApiError, messagesOf, open, request, type Stream } from './connection.ts';
 
-export const library = '@nats-io/transport-node';
 const stream = 'numbers';
-const timeout = 2000;
-const noSuchMessage = 10037;
-
-interface ApiResponse {
-  readonly error?: { readonly err_code: number; readonly description: string };
-  readonly seq: number;
-  readonly message?: { readonly data: string };
-  readonly cluster?: { readonly leader?: string; readonly replicas?: readonly { readonly current: boolean }[] };
-}
 
 export async function connect(address: string) {
-  const options = { servers: address, timeout, reconnect: false, ignoreClusterUpdates: true };
-  const connection = await load<typeof import('@nats-io/transport-node')>(library).connect(options);
-  const request = async (subject: string, body: Json): Promise<ApiResponse> => {
-    const response = (await connection.request(subject, JSON.stringify(body), { timeout })).json<ApiResponse>();
-    if (response.error !== undefined && response.error.err_code !== noSuchMessage)
-      throw new Error(response.error.description);
-    return response;
-  };
-  const manage = (what: string, body: Json = {}) => request(`$JS.API.STREAM.${what}.${stream}`, body);
+  const connection = await open({ ...portOf(address), login: noLogin });
   return {
-    manage,
-    publish: (value: Json) => request(stream, value),
-    create: () => manage('CREATE', { name: stream, storage: 'file', num_replicas: 3 }),
+    describe: () => ask<Stream>(connection, `STREAM.INFO.${stream}`),
+    create: () => ask(connection, `STREAM.CREATE.${stream}`, { name: stream, storage: 'file', num_replicas: 3 }),
+    publish: (value: Json) => request<{ readonly seq: number }>(connection, stream, JSON.stringify(value)),
+    readUpTo: (last: number) => messagesOf(connection, stream, 1, last),
     isOpen: () => !connection.isClosed(),
-    end: () => void connection.close(),
+    end: () => close(connection),
   };
 }
 
 export const streamClient = clientsOf(connect)({
   add: ({ publish }, { input }) => publish(input),
-  async read({ publish, manage, create }) {
+  async read({ describe, create, publish, readUpTo }) {
     // A power failure can lose the stream itself. An application would recreate it and find it empty.
-    await manage('INFO').catch((error: Error) =>
-      error.message === 'stream not found' ? create() : Promise.reject(error),
+    await describe().catch((error: unknown) =>
+      isApiError(error, errorCodes.noSuchStream) ? create() : Promise.reject(error),
     );
     // A server that acknowledges this marker has applied all earlier messages.
-    const last = (await publish('mark')).seq;
-    const values: Json[] = [];
-    for (let seq = 1; seq < last; seq++) {
-      const { message } = await manage('MSG.GET', { seq });
-      if (message !== undefined) values.push(JSON.parse(atob(message.data)) as Json);
-    }
-    return values.filter((value) => typeof value === 'number');
+    const texts = await readUpTo((await publish('mark')).seq);
+    return texts.map((text): Json => JSON.parse(text)).filter((value) => typeof value === 'number');
   },
 });

@@ -40,16 +40,16 @@ const system: System = {
   },
   ready: (address) => withConnection(address, async () => true),
   inspect: (address, node) =>
-    withConnection(address, async ({ manage }) => {
-      const info = await manage('INFO').catch(() => undefined);
+    withConnection(address, async ({ describe }) => {
+      const info = await describe().catch(() => undefined);
       // The stream info does not include the Raft term.
       return { leads: info?.cluster?.leader === node, term: 0 };
     }),
   assemble: (addresses) =>
-    withConnection(Object.values(addresses)[0] as string, async ({ create, publish, manage }) => {
+    withConnection(Object.values(addresses)[0] as string, async ({ create, publish, describe }) => {
       await create();
       await publish('assembled');
-      const { leader, replicas = [] } = (await manage('INFO')).cluster ?? {};
+      const { leader, replicas = [] } = (await describe()).cluster ?? {};
       return replicas.filter(({ current }) => current).length === 2
         ? `${leader} acknowledged a message, and both other replicas are current`
         : undefined;

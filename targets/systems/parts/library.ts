@@ -51,3 +51,6 @@ export async function withTimeout<T>(promise: Promise<T>, timeoutMs: number): Pr
     clearTimeout(timer);
   }
 }
+
+/** How long a server may take to accept a client that has no limit of its own. */
+export const loginTimeoutMs = 10_000;

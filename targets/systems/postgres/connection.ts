@@ -1,9 +1,14 @@
-/** A connection to PostgreSQL, using the `pg` library. */
-import { load, withTimeout } from '../parts/library.ts';
+/** Connections to PostgreSQL, with `pg`. Its `Client` never retries or reconnects, unlike a `Pool`. */
+import type { Socket } from 'node:net';
+import type { Client } from 'pg';
+import type { Entrance } from '#harness/databases/family';
+import { portOf } from '#harness/databases/wire';
+import { library } from '#harness/service/library';
+import { loginTimeoutMs, withTimeout } from '../parts/library.ts';
 import type { Session } from '../parts/session-client.ts';
 import type { Login } from '../sql/dialect.ts';
 
-export const library = 'pg';
+export const driver = 'pg';
 
 /** Much longer than a normal response, and shorter than a fault. */
 const timeoutMs = 1500;
@@ -20,46 +25,36 @@ export interface Database extends Session {
   query(text: string, values?: readonly unknown[]): Promise<QueryResult>;
 }
 
-/** The part of the library that is used here. */
-interface Library {
-  readonly Client: new (options: Readonly<Record<string, unknown>>) => LibraryClient;
-}
-
-interface LibraryClient {
-  connect(): Promise<unknown>;
-  query(text: string, values: unknown[]): Promise<QueryResult>;
-  on(event: 'error' | 'end', listener: () => void): void;
-  readonly connection: { readonly stream: { destroy(): void; unref(): void } };
-}
-
-/** Connects to `host:port`. Rejects if the server does not respond in time or refuses the connection. */
-export async function connect(address: string, waitMs = timeoutMs, login = superuser): Promise<Database> {
-  const { Client } = load<Library>(library);
-  const [host, port] = address.split(':');
+export async function open({ host, port, tls, login }: Entrance, waitMs = loginTimeoutMs): Promise<Client> {
+  const { Client } = library<typeof import('pg')>(driver);
+  const { user, database = 'postgres' } = login;
   // As a function, an empty password keeps the driver from looking in the user's variables and files.
-  const password = (): string => login.password;
-  // A `Client` never retries or reconnects, unlike a `Pool`. Only one statement runs at a time, so nothing is queued.
-  const client = new Client({ host, port: Number(port), ...login, password, ssl: false });
-  let isOpen = true;
-  const end = (): void => {
-    isOpen = false;
-    client.connection.stream.destroy();
-  };
-  // Errors reach the caller as rejections. Without a listener, the error event would crash the process.
-  for (const event of ['error', 'end'] as const) client.on(event, end);
+  const client = new Client({ host, port, user, password: () => login.password, database, ssl: tls ?? false });
+  // Errors reach the caller as rejections. Without a listener, the event would crash the process.
+  client.on('error', () => close(client));
   try {
     await withTimeout(client.connect(), waitMs);
+    return client;
   } catch (error) {
-    end();
+    close(client);
     throw error;
   }
+}
+
+/** `end` would wait for the server. */
+export const close = (client: Client): void => void client.connection.stream.destroy();
+
+/** Connects to `host:port`. Each request rejects if the server does not respond in time. Only one may run at a time. */
+export async function connect(address: string, waitMs = timeoutMs, login = superuser): Promise<Database> {
+  const client = await open({ ...portOf(address), login }, waitMs);
+  const socket = client.connection.stream as Socket;
   // An idle connection must not keep the process alive.
-  client.connection.stream.unref();
+  socket.unref();
   // Use our own timeout: after `query_timeout` the statement keeps running on a connection that looks idle.
   return {
     query: (text, values = []) => withTimeout(client.query(text, [...values]), waitMs),
-    isOpen: () => isOpen,
-    end,
+    isOpen: () => !socket.destroyed,
+    end: () => close(client),
   };
 }
 

@@ -45,7 +45,7 @@ describe('a client', () => {
       socket.on('data', (bytes) => {
         for (const command of bytes.toString().split(/(?=^\*)/m)) {
           const args = command.split('\r\n').filter((line, index) => index > 0 && index % 2 === 0 && line !== '');
-          const response = args[0] === 'HELLO' ? '%0\r\n' : args[0] === 'CLIENT' ? '+OK\r\n' : reply(args);
+          const response = args[0] === 'PING' ? '+PONG\r\n' : reply(args);
           if (response === undefined) socket.destroy();
           else socket.write(response);
         }

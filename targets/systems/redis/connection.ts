@@ -1,45 +1,54 @@
-/**
- * A connection to Redis, using `@redis/client`. The offline queue and automatic reconnects are disabled, so that no
- * command is sent after its operation has ended.
- */
-import { load, withTimeout } from '../parts/library.ts';
+/** Connections to Redis, with `ioredis`. None reconnects, so no command is sent after its operation has ended. */
+import type { Redis } from 'ioredis';
+import type { Entrance } from '#harness/databases/family';
+import { library } from '#harness/service/library';
+import { loginTimeoutMs, withTimeout } from '../parts/library.ts';
 import type { Session } from '../parts/session-client.ts';
 
-export const library = '@redis/client';
+export const driver = 'ioredis';
 
 /** Much longer than a normal response, and shorter than a fault. */
-const timeoutMs = 1000;
+const commandTimeoutMs = 1000;
+
+export async function open({ host, port, tls, login }: Entrance, timeoutMs = loginTimeoutMs): Promise<Redis> {
+  const { Redis } = library<typeof import('ioredis')>(driver);
+  const plain = { protocol: 2, enableReadyCheck: false, disableClientInfo: true, disconnectTimeout: 0 } as const;
+  const client = new Redis({ host, port, ...(tls && { tls }), ...plain, lazyConnect: true, retryStrategy: () => null });
+  // A command only learns that the connection is closed, not why.
+  let cause: unknown;
+  client.on('error', (error) => {
+    cause ??= error;
+  });
+  async function logIn(): Promise<void> {
+    await client.connect();
+    if (login.password !== '') await client.call('auth', [login.user, login.password].filter(Boolean));
+  }
+  try {
+    await withTimeout(logIn(), timeoutMs);
+    return client;
+  } catch (error) {
+    client.disconnect();
+    throw cause ?? error;
+  }
+}
 
 export interface Connection extends Session {
   /** Sends one command and waits for its reply. */
-  send(...args: readonly string[]): Promise<unknown>;
+  send(command: string, ...args: readonly string[]): Promise<unknown>;
 }
 
-/**
- * A client that never connects. All others are duplicated from it, which avoids rebuilding the command table each time.
- */
-let first: ReturnType<typeof import('@redis/client').createClient> | undefined;
-
-/** Connects to `host:port` or `user:password@host:port`. Rejects if the server does not respond in time. */
+/** Connects to `host:port` or `user:password@host:port`. Each request rejects if the server does not respond in time. */
 export async function connect(address: string): Promise<Connection> {
-  const { createClient } = load<typeof import('@redis/client')>(library);
   const { hostname: host, port, username, password } = new URL(`redis://${address}`);
-  first ??= createClient({ disableOfflineQueue: true });
-  const socket = { host, port: Number(port), connectTimeout: timeoutMs, reconnectStrategy: false } as const;
-  const login =
-    password === '' ? {} : { username: decodeURIComponent(username), password: decodeURIComponent(password) };
-  const client = first.duplicate({ socket, ...login });
-  // Errors reach the caller as rejections. Without a listener, this event would crash the process.
-  client.on('error', () => {});
-  const end = (): void => {
-    if (client.isOpen) client.destroy();
-  };
-  try {
-    await withTimeout(client.connect(), timeoutMs);
-  } catch (error) {
+  const login = { user: decodeURIComponent(username), password: decodeURIComponent(password) };
+  const client = await open({ host, port: Number(port), login }, commandTimeoutMs);
+  const send: Connection['send'] = (command, ...args) => withTimeout(client.call(command, ...args), commandTimeoutMs);
+  const end = (): void => client.disconnect();
+  // A port may accept a connection without a server behind it. A write would then count as possibly applied.
+  await send('PING').catch((error: unknown) => {
+    if (Object(error).name === 'ReplyError') return;
     end();
     throw error;
-  }
-  // The library's own timeout covers writing a command, not waiting for the reply.
-  return { send: (...args) => withTimeout(client.sendCommand(args), timeoutMs), isOpen: () => client.isReady, end };
+  });
+  return { send, isOpen: () => client.status === 'ready', end };
 }

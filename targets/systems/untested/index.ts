@@ -7,7 +7,6 @@ import type { FailurePattern } from '../../catalogue/flaws.ts';
 import { casAction } from '../parts/actions.ts';
 import { realSystem } from '../parts/define.ts';
 import { httpClient, request } from '../parts/http.ts';
-import { installOf } from '../parts/library.ts';
 import { allOfRole, between, underMixedFaults } from '../parts/scenarios.ts';
 import { registerClient } from '../postgres/client.ts';
 import * as postgres from '../postgres/connection.ts';
@@ -70,7 +69,6 @@ const cockroachSystem: System = {
 const cockroachdb = defineTarget({
   ...untested(cockroachImage, 'etcd'),
   name: 'cockroachdb',
-  install: installOf(postgres.library),
   defaultNodes: 3,
   reference: { readsAtStandbys: true },
   system: cockroachSystem,

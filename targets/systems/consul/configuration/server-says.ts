@@ -1,9 +1,9 @@
 /** What Consul says about its configuration: in its output when it refuses it, and at `/v1/agent/self` once it runs. */
 import type { ConfigSetting, EffectsQuestion, ServerMessage } from '#harness/core/model/configuration';
 import type { SettingEffect } from '#harness/core/model/configuration-report';
-import type { JsonObject } from '#harness/core/model/types';
-import { request } from '../../parts/http.ts';
+import { withSession } from '../../parts/session-client.ts';
 import { compareValues, normalGoValue } from '../../parts/settings.ts';
+import { connect } from '../connection.ts';
 
 export function explain(log: readonly string[], settings: readonly ConfigSetting[]): ServerMessage | undefined {
   const lines = log.map((line) => line.trim()).filter(Boolean);
@@ -42,7 +42,7 @@ const fields: Readonly<Record<string, string>> = {
 const plain = (name: string): string => name.replace(/[._]/g, '').toLowerCase();
 
 export async function effectsOf({ cluster, node, settings }: EffectsQuestion) {
-  const self = await request<{ DebugConfig: JsonObject }>(cluster.address(node), '/v1/agent/self', { method: 'GET' });
+  const self = await withSession(connect)(cluster.address(node), ({ describe }) => describe());
   const running = new Map(Object.entries(self.DebugConfig).map(([field, value]) => [plain(field), value]));
   return settings.map(({ name, value }): SettingEffect | undefined => {
     const actual = running.get(plain(fields[name] ?? name.replace(/^(performance|limits)\./, '')));

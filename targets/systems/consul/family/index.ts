@@ -8,7 +8,7 @@ import {
   ownName,
   type Plan,
 } from '#harness/databases/family';
-import { askHttp, jsonIn } from '#harness/databases/wire';
+import { askHttp } from '#harness/databases/wire';
 import {
   foldersOpenIn,
   gapOfCount,
@@ -18,7 +18,8 @@ import {
   tooFewVoters,
   votingAmong,
 } from '../../parts/family.ts';
-import { type Agent, connect, open } from './session.ts';
+import { open } from '../connection.ts';
+import { connect } from './session.ts';
 
 interface Facts {
   /** The voters. Empty while it knows no leader. */
@@ -54,11 +55,12 @@ export const consul: Family<Facts> = {
 };
 
 async function describe(endpoint: Endpoint): Promise<Description<Facts>> {
-  const { send, close } = open(endpoint);
+  const agent = open(endpoint);
+  const { send } = agent;
   try {
-    const { Config, DebugConfig } = jsonIn<Agent>(await send('GET', 'agent/self'));
-    const hasLeader = jsonIn<string>(await send('GET', 'status/leader')) !== '';
-    const peers = hasLeader ? jsonIn<string[]>(await send('GET', 'status/peers')) : [];
+    const { Config, DebugConfig } = await agent.describe();
+    const hasLeader = (await send('GET', 'status/leader')) !== '';
+    const peers = (hasLeader && (await send<string[]>('GET', 'status/peers'))) || [];
     // A token that may only look would fail much later.
     if (hasLeader) await send('DELETE', `kv/${ownName}-probe`);
     return {
@@ -74,7 +76,7 @@ async function describe(endpoint: Endpoint): Promise<Description<Facts>> {
       },
     };
   } finally {
-    close();
+    agent.end();
   }
 }
 

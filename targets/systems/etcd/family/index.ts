@@ -1,6 +1,14 @@
 /** etcd, through the JSON gateway on its client port. */
 import { milliseconds } from '#harness/core/model/define';
-import type { Description, Endpoint, Family, Instance, Plan } from '#harness/databases/family';
+import { errorMessage } from '#harness/core/util/errors';
+import {
+  type Description,
+  type Endpoint,
+  type Family,
+  type Instance,
+  LoginRefused,
+  type Plan,
+} from '#harness/databases/family';
 import { askHttp } from '#harness/databases/wire';
 import {
   foldersOpenIn,
@@ -13,7 +21,8 @@ import {
   valueInFiles,
   votingAmong,
 } from '../../parts/family.ts';
-import { connect, open, ownRange, type Status } from './session.ts';
+import { open, type Status } from '../gateway.ts';
+import { connect, ownRange } from './session.ts';
 
 interface Facts {
   readonly hasLeader: boolean;
@@ -50,8 +59,8 @@ export const etcd: Family<Facts> = {
 function describe(endpoint: Endpoint): Promise<Description<Facts>> {
   return using(
     open(endpoint),
-    (gateway) => gateway.close(),
-    async ({ post }) => {
+    ({ end }) => end(),
+    async ({ post }): Promise<Description<Facts>> => {
       await post('kv/range', { ...ownRange, count_only: true, serializable: true });
       const { header, version, leader } = await post<Status>('maintenance/status', {});
       const { members } = await post<{ members: readonly unknown[] }>('cluster/member/list', {});
@@ -65,7 +74,13 @@ function describe(endpoint: Endpoint): Promise<Description<Facts>> {
         facts: { hasLeader: leader !== undefined, size: members.length },
       };
     },
-  );
+  ).catch(refuse);
+}
+
+function refuse(error: unknown): never {
+  const refusal = /user name is empty|authentication (failed|is not enabled)|permission denied|CommonName of client/;
+  const [reason] = refusal.exec(errorMessage(error)) ?? [];
+  throw reason === undefined ? error : new LoginRefused(reason);
 }
 
 function plan(members: readonly Instance<Facts>[]): Plan {

@@ -1,5 +1,12 @@
 /** What a server says about itself and its peers. */
-import type { Described, Description, Endpoint } from '#harness/databases/family';
+import { errorMessage } from '#harness/core/util/errors';
+import {
+  DatabaseRefused,
+  type Described,
+  type Description,
+  type Endpoint,
+  LoginRefused,
+} from '#harness/databases/family';
 import { gapOfCount, gapOfLeaders, using } from '../../parts/family.ts';
 import { type Database, groupOf, isPrimary, open, sourceOf, valuesOf } from './session.ts';
 
@@ -14,7 +21,22 @@ export interface Facts {
 }
 
 export const describe = (endpoint: Endpoint): Promise<Description<Facts>> =>
-  using(open(endpoint), ({ close }) => close(), describeServer);
+  using(open(endpoint).catch(refuse), ({ close }) => close(), describeServer);
+
+const refusals = [
+  'ER_ACCESS_DENIED',
+  'ER_HOST_NOT_PRIVILEGED',
+  'ER_SECURE_TRANSPORT_REQUIRED',
+  'HANDSHAKE_',
+  'ER_ACCOUNT_HAS_BEEN_LOCKED',
+];
+const refusalsOfDatabase = ['ER_BAD_DB_ERROR', 'ER_DBACCESS_DENIED_ERROR'];
+
+function refuse(error: unknown): never {
+  const code = String(Object(error).code);
+  if (refusalsOfDatabase.includes(code)) throw new DatabaseRefused(errorMessage(error));
+  throw refusals.some((start) => code.startsWith(start)) ? new LoginRefused(errorMessage(error)) : error;
+}
 
 async function describeServer(database: Database): Promise<Description<Facts>> {
   const values = { ...(await valuesOf(database, 'global variables')), ...(await valuesOf(database, 'global status')) };
@@ -65,9 +87,14 @@ async function peersOf(
   };
 }
 
-/** A variable of the source's side of semi-synchronous replication, in the spelling of this server. */
-export const semiSyncName = (values: Facts['values'], what: string): string =>
-  `rpl_semi_sync_${values[`rpl_semi_sync_source_${what}`] === undefined ? 'master' : 'source'}_${what}`;
+/**
+ * A variable of the source's side of semi-synchronous replication, in the spelling of this server. Without the plugin it has neither,
+ * but since MySQL 8.0.26 it has the new words elsewhere.
+ */
+export function semiSyncName(values: Facts['values'], what: string): string {
+  const hasOldWords = `rpl_semi_sync_master_${what}` in values || !('replica_net_timeout' in values);
+  return `rpl_semi_sync_${hasOldWords ? 'master' : 'source'}_${what}`;
+}
 
 export function findGap(members: readonly Described<Facts>[]): string | undefined {
   const detached = members.find(({ facts }) => !facts.isAttached);

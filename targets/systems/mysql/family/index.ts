@@ -1,6 +1,7 @@
 /** MySQL, MariaDB and whatever else speaks their protocol: alone, with replicas, with Galera or with Group Replication. */
 import type { Family } from '#harness/databases/family';
 import { greet } from '#harness/databases/wire';
+import { driver } from '../connection.ts';
 import { describe, type Facts, findGap } from './describe.ts';
 import { plan } from './plan.ts';
 import { connect } from './session.ts';
@@ -21,7 +22,7 @@ export const mysql: Family<Facts> = {
       },
     },
   },
-  drivers: ['mysql2'],
+  drivers: [driver],
   usualUsers: ['root'],
   writeOptions: {},
   dataSetting: 'datadir',

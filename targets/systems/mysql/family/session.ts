@@ -1,9 +1,6 @@
 /** The numbers are the rows of one table. */
-import { once } from 'node:events';
-import { errorMessage } from '#harness/core/util/errors';
-import { DatabaseRefused, type Endpoint, LoginRefused, ownName, type Session } from '#harness/databases/family';
-import { connectTo } from '#harness/databases/wire';
-import { library } from '#harness/service/library';
+import { type Endpoint, ownName, type Session } from '#harness/databases/family';
+import { open as openConnection } from '../connection.ts';
 
 export type Row = Readonly<Record<string, string | null>>;
 
@@ -15,47 +12,13 @@ export interface Database {
 /** For a stack that names no database. */
 const ownDatabase = 'pitchpole';
 
-const refusals = [
-  'ER_ACCESS_DENIED',
-  'ER_HOST_NOT_PRIVILEGED',
-  'ER_SECURE_TRANSPORT_REQUIRED',
-  'HANDSHAKE_',
-  'ER_ACCOUNT_HAS_BEEN_LOCKED',
-];
-const refusalsOfDatabase = ['ER_BAD_DB_ERROR', 'ER_DBACCESS_DENIED_ERROR'];
-
-export async function open({ host, port, tls, login }: Endpoint): Promise<Database> {
-  const { createConnection } = library<typeof import('mysql2')>('mysql2');
-  const { user, password, database = '' } = login;
-  const stream = connectTo({ host, port });
-  const ssl = tls && {
-    rejectUnauthorized: false,
-    ...(tls.cert && tls.key && { cert: String(tls.cert), key: String(tls.key) }),
+/** Each value is text, whichever type this server gives it. */
+export async function open(endpoint: Endpoint): Promise<Database> {
+  const { connection, end } = await openConnection(endpoint);
+  return {
+    query: async (sql) => (await connection.promise().query({ sql, typeCast: (field) => field.string() }))[0] as Row[],
+    close: end,
   };
-  const connection = createConnection({
-    stream,
-    user,
-    password,
-    database,
-    typeCast: (field) => field.string(),
-    ...(ssl && { ssl }),
-  });
-  // Newer drivers log in to MySQL 8 and later only with this. Older ones warn of it, if it is given as an option.
-  Object.assign(connection.config, { allowPublicKeyRetrieval: true });
-  connection.on('error', () => {});
-  function close(): void {
-    connection.destroy();
-    stream.destroy();
-  }
-  try {
-    await once(connection, 'connect');
-  } catch (error) {
-    close();
-    const code = String(Object(error).code);
-    if (refusalsOfDatabase.includes(code)) throw new DatabaseRefused(errorMessage(error));
-    throw refusals.some((start) => code.startsWith(start)) ? new LoginRefused(errorMessage(error)) : error;
-  }
-  return { query: async (text) => (await connection.promise().query(text))[0] as Row[], close };
 }
 
 /** The result of `SHOW VARIABLES` or `SHOW STATUS`, by names in lower case. */

@@ -1,11 +1,13 @@
 /** NATS with JetStream. Without it, a server stores nothing, and so is no database. */
 import { counted } from '#harness/core/measure/format';
 import { seconds } from '#harness/core/model/define';
+import { errorMessage } from '#harness/core/util/errors';
 import {
   type Description,
   type Endpoint,
   type Family,
   type Instance,
+  LoginRefused,
   ownName,
   type Plan,
   type Writes,
@@ -23,7 +25,8 @@ import {
   valueInFiles,
   votingAmong,
 } from '../../parts/family.ts';
-import { ask, close, connect, driver, open, replicasFor, type Stream } from './session.ts';
+import { ask, close, driver, errorCodes, isApiError, open, type Stream } from '../connection.ts';
+import { connect, replicasFor } from './session.ts';
 
 interface Facts {
   /** Whether the stream, if it exists, has all its replicas. */
@@ -51,13 +54,21 @@ export const nats: Family<Facts> = {
   usualUsers: [''],
   writeOptions: { replicas: count, storage: oneOf('file', 'memory') },
   dataSetting: 'store_dir',
-  describe: (endpoint) => (endpoint.protocol === 'nats' ? describeServer(endpoint) : describeMonitoring(endpoint)),
+  describe: (endpoint) =>
+    endpoint.protocol === 'nats' ? describeServer(endpoint).catch(refuse) : describeMonitoring(endpoint),
   findGap: (cluster) =>
     cluster.every(({ facts }) => facts.isCurrent) ? undefined : 'not all replicas of the stream are current',
   connect,
   dataFoldersOf: (server) => foldersOpenIn(server, /^(.*\/jetstream)\//),
   plan,
 };
+
+function refuse(error: unknown): never {
+  const message = errorMessage(error);
+  const isRefusal =
+    isApiError(error, errorCodes.notForAccount) || /authoriz|authentic|tls|ssl|certificate/i.test(message);
+  throw isRefusal ? new LoginRefused(message) : error;
+}
 
 const describeServer = (endpoint: Endpoint): Promise<Description<Facts>> =>
   using(open(endpoint), close, async (connection) => {

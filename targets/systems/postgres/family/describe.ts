@@ -1,9 +1,16 @@
 /** What a server says about itself, and what its Patroni does. */
 import type { Client } from 'pg';
-import type { Described, Description, Endpoint } from '#harness/databases/family';
+import { errorMessage } from '#harness/core/util/errors';
+import {
+  DatabaseRefused,
+  type Described,
+  type Description,
+  type Endpoint,
+  LoginRefused,
+} from '#harness/databases/family';
 import { jsonIn, openHttp } from '#harness/databases/wire';
 import { gapOfCount, gapOfLeaders, membersAmong, using } from '../../parts/family.ts';
-import { close, open } from './session.ts';
+import { close, open } from '../connection.ts';
 
 export interface Facts {
   /** Those of the server, or Patroni's own. */
@@ -25,7 +32,16 @@ const askedSettings = [
 export const describe = (endpoint: Endpoint): Promise<Description<Facts>> =>
   endpoint.protocol === 'patroni'
     ? describePatroni(endpoint)
-    : using(open(endpoint), close, (client) => describeServer(client, endpoint));
+    : using(open(endpoint).catch(refuse), close, (client) => describeServer(client, endpoint));
+
+/** PgBouncer gives all its errors one code, and the driver's own have none. */
+function refuse(error: unknown): never {
+  const [code, message] = [String(Object(error).code), errorMessage(error)];
+  if (['3D000', '42501'].includes(code) || /pg_hba|no such database/.test(message)) throw new DatabaseRefused(message);
+  throw code.startsWith('28') || /password|auth|no such user|SSL|certificate/i.test(message)
+    ? new LoginRefused(message)
+    : error;
+}
 
 async function describeServer(client: Client, { port }: Endpoint): Promise<Description<Facts>> {
   const evaluate = async (expression: string): Promise<string> =>

@@ -2,6 +2,7 @@
 import type { Family } from '#harness/databases/family';
 import { askHttp, greet } from '#harness/databases/wire';
 import { oneOf } from '../../parts/family.ts';
+import { driver } from '../connection.ts';
 import { describe, type Facts, findGap } from './describe.ts';
 import { plan } from './plan.ts';
 import { connect } from './session.ts';
@@ -23,7 +24,7 @@ export const postgres: Family<Facts> = {
       answers: async (port) => /"patroni": ?\{/.test((await askHttp(port, 'GET', '/patroni'))?.text ?? ''),
     },
   },
-  drivers: ['pg'],
+  drivers: [driver],
   usualUsers: ['postgres'],
   writeOptions: { synchronous_commit: oneOf('off', 'local', 'remote_write', 'on', 'remote_apply') },
   dataSetting: 'PGDATA',

@@ -1,44 +1,8 @@
 /** The numbers are the rows of one table. */
-import type { Client } from 'pg';
-import { errorMessage } from '#harness/core/util/errors';
-import {
-  DatabaseRefused,
-  type Endpoint,
-  LoginRefused,
-  ownName,
-  type Session,
-  type SessionOptions,
-} from '#harness/databases/family';
-import { library } from '#harness/service/library';
+import { type Endpoint, ownName, type Session, type SessionOptions } from '#harness/databases/family';
+import { close, open } from '../connection.ts';
 
 const undefinedTable = '42P01';
-
-export async function open({ host, port, tls, login }: Endpoint): Promise<Client> {
-  const { Client } = library<typeof import('pg')>('pg');
-  const { user, database = 'postgres' } = login;
-  // As a function, an empty password keeps the driver from looking in the user's variables and files.
-  const client = new Client({ host, port, user, password: () => login.password, database, ssl: tls ?? false });
-  client.on('error', () => {});
-  try {
-    await client.connect();
-    return client;
-  } catch (error) {
-    close(client);
-    throw asRefusal(error);
-  }
-}
-
-/** `end` would wait for the server. */
-export const close = (client: Client): void => void client.connection.stream.destroy();
-
-/** PgBouncer gives all its errors one code, and the driver's own have none. */
-function asRefusal(error: unknown): unknown {
-  const [code, message] = [String(Object(error).code), errorMessage(error)];
-  if (['3D000', '42501'].includes(code) || /pg_hba|no such database/.test(message)) return new DatabaseRefused(message);
-  return code.startsWith('28') || /password|auth|no such user|SSL|certificate/i.test(message)
-    ? new LoginRefused(message)
-    : error;
-}
 
 export async function connect(endpoint: Endpoint, { writes }: SessionOptions): Promise<Session> {
   const client = await open(endpoint);

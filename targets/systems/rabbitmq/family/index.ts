@@ -1,17 +1,21 @@
 /** RabbitMQ and whatever else speaks AMQP 0-9-1. That protocol does not tell which node leads a queue. */
 import { seconds } from '#harness/core/model/define';
+import { errorMessage } from '#harness/core/util/errors';
 import {
+  DatabaseRefused,
   type Description,
   type Endpoint,
   type Family,
   type Instance,
+  LoginRefused,
   ownName,
   type Plan,
   type Writes,
 } from '#harness/databases/family';
 import { greet } from '#harness/databases/wire';
 import { foldersOpenIn, oneOf, priceOfSync, remedyIf, tooFewVoters, using, votingAmong } from '../../parts/family.ts';
-import { connect, open, quorumArguments } from './session.ts';
+import { driver, open } from '../connection.ts';
+import { connect, quorumArguments } from './session.ts';
 
 interface Facts {
   /** Whether the queue exists, and is a quorum queue. */
@@ -31,7 +35,7 @@ export const rabbitmq: Family<Facts> = {
       answers: async (port) => (await greet(port, protocolHeader)).toString('hex', 7, 11) === connectionStart,
     },
   },
-  drivers: ['amqplib'],
+  drivers: [driver],
   usualUsers: ['guest'],
   writeOptions: { queue: oneOf('classic', 'quorum') },
   dataSetting: 'RABBITMQ_MNESIA_BASE',
@@ -45,8 +49,8 @@ export const rabbitmq: Family<Facts> = {
 
 function describe(endpoint: Endpoint): Promise<Description<Facts>> {
   return using(
-    open(endpoint),
-    ({ close }) => close(),
+    open(endpoint).catch(refuse),
+    ({ end }) => end(),
     async ({ properties, succeeds }) => {
       const exists = await succeeds((channel) => channel.checkQueue(ownName));
       // Declaring it again with another type fails.
@@ -63,6 +67,12 @@ function describe(endpoint: Endpoint): Promise<Description<Facts>> {
       };
     },
   );
+}
+
+function refuse(error: unknown): never {
+  const message = errorMessage(error);
+  if (/ConnectionOpenOk|NOT.ALLOWED/.test(message)) throw new DatabaseRefused(message);
+  throw /ACCESS.REFUSED/.test(message) ? new LoginRefused(message) : error;
 }
 
 function plan(members: readonly Instance<Facts>[], writes: Writes): Plan {

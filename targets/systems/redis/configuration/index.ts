@@ -8,7 +8,7 @@ import { load } from '../../parts/library.ts';
 import { followingPrimary, readAfterWrite } from '../../parts/probes.ts';
 import { allOfRole } from '../../parts/scenarios.ts';
 import { setClient } from '../client.ts';
-import { library } from '../connection.ts';
+import { driver } from '../connection.ts';
 import { type Kind, kindOf, system } from '../server.ts';
 import { adaptSentinel, adaptServer, ports } from './adapt.ts';
 import { guaranteesOf } from './guarantees.ts';
@@ -56,7 +56,7 @@ export const configuration: Configuration = {
 function deploy(files: ConfigFiles): Deployment {
   const count = nodeCountOf(files);
   // Loading blocks the thread. On a busy machine, the agent would miss its heartbeats and remove the containers.
-  load(library);
+  load(driver);
   const kind = kindOf(count);
   const nodes = allOfRole('server')(count);
   const ids = Object.keys(nodes);

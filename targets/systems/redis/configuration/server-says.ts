@@ -1,4 +1,5 @@
 /** What Redis says about its configuration: in its log when it refuses it, and through `CONFIG GET` once it runs. */
+import { chunk } from 'es-toolkit';
 import type { ConfigSetting, EffectsQuestion, ServerMessage } from '#harness/core/model/configuration';
 import type { SettingEffect } from '#harness/core/model/configuration-report';
 import { withSession } from '../../parts/session-client.ts';
@@ -65,11 +66,8 @@ export const sentinelEffects = (address: string, { settings }: EffectsQuestion):
     });
   });
 
-/** A map is a flat list in RESP2 and an object in RESP3. */
-function fieldsOf(reply: unknown): Readonly<Record<string, string | undefined>> {
-  if (!Array.isArray(reply)) return reply as Record<string, string>;
-  return Object.fromEntries(reply.flatMap((name, index) => (index % 2 === 0 ? [[name, reply[index + 1]]] : [])));
-}
+const fieldsOf = (reply: unknown): Readonly<Record<string, string | undefined>> =>
+  Object.fromEntries(chunk(reply as readonly string[], 2));
 
 const units: Readonly<Record<string, number>> = { b: 1, k: 1e3, kb: 2 ** 10, m: 1e6, mb: 2 ** 20, g: 1e9, gb: 2 ** 30 };
 

@@ -1,9 +1,11 @@
 /** What a server or a Sentinel says about itself. */
 import { chunk } from 'es-toolkit';
 import type { Redis } from 'ioredis';
-import { type Described, type Description, type Endpoint, ownName } from '#harness/databases/family';
-import { gapOfCount, gapOfLeaders, membersAmong } from '../../parts/family.ts';
-import { asRefusal, open, primariesOf } from './session.ts';
+import { errorMessage } from '#harness/core/util/errors';
+import { type Described, type Description, type Endpoint, LoginRefused, ownName } from '#harness/databases/family';
+import { gapOfCount, gapOfLeaders, membersAmong, using } from '../../parts/family.ts';
+import { open } from '../connection.ts';
+import { primariesOf } from './session.ts';
 
 type Fields = Readonly<Record<string, string>>;
 
@@ -19,19 +21,24 @@ const askedSettings = ['appendfsync', 'min-replicas-to-write', 'min-replicas-max
 const fieldsIn = (text: string): Fields =>
   Object.fromEntries(text.split('\r\n').map((line) => line.split(/:(.*)/s, 2)));
 
-export async function describe(endpoint: Endpoint): Promise<Description<Facts>> {
-  const client = await open(endpoint);
-  try {
-    const info = fieldsIn(await client.info());
-    const product = info.valkey_version === undefined ? `Redis ${info.redis_version}` : `Valkey ${info.valkey_version}`;
-    const isSentinel = (info.redis_mode ?? info.server_mode) === 'sentinel';
-    const own = await (isSentinel ? describeSentinel(client, info) : describeServer(client, info));
-    return { product, id: info.run_id ?? info.master_replid ?? `port ${endpoint.port}`, ...own };
-  } catch (error) {
-    throw asRefusal(error);
-  } finally {
-    client.disconnect();
-  }
+export const describe = (endpoint: Endpoint): Promise<Description<Facts>> =>
+  using(
+    open(endpoint),
+    (client) => client.disconnect(),
+    (client) => describeAny(client, endpoint),
+  ).catch(refuse);
+
+function refuse(error: unknown): never {
+  const message = errorMessage(error);
+  throw /^(NOAUTH|NOPERM|WRONGPASS|DENIED)|^ERR .*(AUTH|password)/.test(message) ? new LoginRefused(message) : error;
+}
+
+async function describeAny(client: Redis, { port }: Endpoint): Promise<Description<Facts>> {
+  const info = fieldsIn(await client.info());
+  const product = info.valkey_version === undefined ? `Redis ${info.redis_version}` : `Valkey ${info.valkey_version}`;
+  const isSentinel = (info.redis_mode ?? info.server_mode) === 'sentinel';
+  const own = await (isSentinel ? describeSentinel(client, info) : describeServer(client, info));
+  return { product, id: info.run_id ?? info.master_replid ?? `port ${port}`, ...own };
 }
 
 type Own = Omit<Description<Facts>, 'product' | 'id'>;

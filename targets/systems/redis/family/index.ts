@@ -2,6 +2,7 @@
 import type { Family } from '#harness/databases/family';
 import { greet } from '#harness/databases/wire';
 import { count } from '../../parts/family.ts';
+import { driver } from '../connection.ts';
 import { describe, type Facts, findGap } from './describe.ts';
 import { plan } from './plan.ts';
 import { connect } from './session.ts';
@@ -16,7 +17,7 @@ export const redis: Family<Facts> = {
         /^(\+PONG|-(NOAUTH|NOPERM|DENIED|LOADING|MASTERDOWN))/.test(String(await greet(port, '*1\r\n$4\r\nPING\r\n'))),
     },
   },
-  drivers: ['ioredis'],
+  drivers: [driver],
   usualUsers: [''],
   writeOptions: { wait: count },
   dataSetting: 'dir',

@@ -3,35 +3,11 @@
 import { chunk } from 'es-toolkit';
 import type { Redis } from 'ioredis';
 import { errorMessage } from '#harness/core/util/errors';
-import { type Endpoint, LoginRefused, ownName, type Session, type SessionOptions } from '#harness/databases/family';
-import { library } from '#harness/service/library';
+import { type Endpoint, ownName, type Session, type SessionOptions } from '#harness/databases/family';
+import { open } from '../connection.ts';
 
 /** How long `WAIT` waits. */
 const replicatedWithinMs = 2000;
-
-export async function open({ host, port, tls, login }: Omit<Endpoint, 'protocol'>): Promise<Redis> {
-  const { Redis } = library<typeof import('ioredis')>('ioredis');
-  const plain = { protocol: 2, enableReadyCheck: false, disableClientInfo: true, disconnectTimeout: 0 } as const;
-  const client = new Redis({ host, port, ...(tls && { tls }), ...plain, lazyConnect: true, retryStrategy: () => null });
-  // A command only learns that the connection is closed, not why.
-  let cause: unknown;
-  client.on('error', (error) => {
-    cause ??= error;
-  });
-  try {
-    await client.connect();
-    if (login.password !== '') await client.call('auth', [login.user, login.password].filter(Boolean));
-    return client;
-  } catch (error) {
-    client.disconnect();
-    throw asRefusal(cause ?? error);
-  }
-}
-
-export function asRefusal(error: unknown): unknown {
-  const message = errorMessage(error);
-  return /^(NOAUTH|NOPERM|WRONGPASS|DENIED)|^ERR .*(AUTH|password)/.test(message) ? new LoginRefused(message) : error;
-}
 
 /** Each primary that a Sentinel watches, by the names of its fields. */
 export async function primariesOf(sentinel: Redis): Promise<Readonly<Record<string, string>>[]> {
