@@ -11,6 +11,8 @@ export interface LinuxOptions {
   readonly gid: number;
   /** Default: the node's name. */
   readonly hostname?: string | undefined;
+  /** Whether each new container gets another host name. Default: false. */
+  readonly changesHostname?: boolean;
   /** The image is mounted at `/`. Of two mounts at one path, the later counts. */
   readonly mounts: readonly LayerMount[];
   /** The only folder that is on the machine's disk, and gets its faults. */

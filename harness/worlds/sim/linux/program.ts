@@ -46,6 +46,8 @@ export async function linuxProgram(first: LinuxOptions): Promise<LinuxProgram> {
     },
     start(machine) {
       cpus ??= machine.random.pick(cpuCounts);
+      if (isRecreated && options.changesHostname)
+        options = { ...options, hostname: `c${machine.random.int(0, 999_999_999)}` };
       tree ??= new Tree(machine, options, cpus);
       tree.attach(machine, options, cpus, isRecreated);
       isRecreated = false;

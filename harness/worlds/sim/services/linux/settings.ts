@@ -28,6 +28,7 @@ export function linuxOptionsOf(
     workingFolder: container.workingFolder || image.WorkingDir || '/',
     healthCheck: healthCheckOf(container, image),
     hostname,
+    changesHostname: hostname === undefined && container.isRecreatedByCompose === true,
     dataFolder,
     mounts,
   };
