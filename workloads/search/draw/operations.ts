@@ -121,9 +121,9 @@ function drawAbsence(swarm: Swarm, work: Move): Draft[] {
     }),
     onceServed(0, 'leader', work),
     ...sometimes(swarm, 0.7, silence),
-    ...repeat(hooks.length > 0 ? random.int(0, 2) : 0, () => soon(anyHook(swarm))),
+    ...repeat(hooks.length > 0 ? random.int(1, 2) : 0, () => soon(anyHook(swarm))),
     ...(crashes.length > 0 ? sometimes(swarm, 0.3, ...soon({ do: 'restart', by: random.pick(crashes) })) : []),
-    ...(random.chance(0.3) ? returnDuringElection(swarm) : [comeBack(between(0.2, 2), 'all', { do: 'return' })]),
+    ...(random.chance(0.5) ? returnDuringElection(swarm) : [comeBack(between(0.2, 2), 'all', { do: 'return' })]),
     ...sometimes(swarm, 0.2, ...swarm.anySteps()),
   ];
 }
@@ -138,7 +138,7 @@ const returnDuringElection = ({ nemesis, between }: Swarm): Draft[] => [
 const quietAbsences: RoundKind = {
   name: 'absences with few writes',
   weight: 1,
-  trials: { weight: 8, rounds: 1 },
+  trials: { weight: 12, rounds: 1 },
   rates: [0, 0, 0.1],
   hookShare: 0.1,
   // If only a leader serves reads, nothing else shows what the node has caught up with.
