@@ -106,6 +106,7 @@ const container = shapeOf<SystemContainer>({
   once: 0,
   mayFail: 0,
   isRecreatedByCompose: 0,
+  address: 0,
   restart: restartPolicy,
   stopSignal: 0,
   stopTimeout: 0,

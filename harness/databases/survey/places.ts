@@ -1,12 +1,12 @@
 /** Finds the line of the user's files that sets a setting. It may be a flag, a variable or part of a file, so each is read as text. */
-import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 import { maxBy } from 'es-toolkit';
 import { isMap, isNode, LineCounter, parseDocument } from 'yaml';
 import type { Place } from '../../core/model/configuration-report.ts';
 import type { SystemContainer } from '../../core/model/target.ts';
 import { relativePath } from '../../core/util/shell.ts';
-import { hostPath, kindOf } from '../../worlds/docker/storage/mounts.ts';
+import { hostPath, smallFilesAt } from '../../worlds/docker/storage/mounts.ts';
 import type { Remedy } from '../family.ts';
 
 interface Line extends Required<Place> {
@@ -14,9 +14,6 @@ interface Line extends Required<Place> {
 }
 
 export type Locate = (setting: NonNullable<Remedy['setting']>) => Place | undefined;
-
-const maxFilesPerFolder = 20;
-const maxFileBytes = 256 * 1024;
 
 /** @param containers those of the database, so that the lines of other services do not count */
 export function createLocate(
@@ -29,7 +26,7 @@ export function createLocate(
   const mounted = containers.flatMap(({ mounts = [] }) =>
     mounts.flatMap((mount) => ('from' in mount ? mount.from : 'copy' in mount ? mount.copy : [])),
   );
-  const others = [...parts.flatMap(({ envFiles }) => envFiles), ...mounted.map(hostPath).flatMap(filesAt)];
+  const others = [...parts.flatMap(({ envFiles }) => envFiles), ...mounted.map(hostPath).flatMap(smallFilesAt)];
   const lines = [...parts.flatMap((part) => part.lines), ...[...new Set(others)].flatMap(linesOf)];
   return ({ name, value, spellings = [] }) => {
     const names = [name, ...spellings].map((one) => RegExp.escape(plain(one)));
@@ -47,18 +44,6 @@ function linesOf(file: string): Line[] {
   return lines.map((text, index) => ({ file, line: index + 1, text: text.replace(/(^|\s)#.*/, '') }));
 }
 
-function filesAt(path: string): string[] {
-  try {
-    const paths = kindOf(path) === 'folder' ? readdirSync(path).map((name) => join(path, name)) : [path];
-    return paths
-      .filter((one) => kindOf(one) === 'file' && statSync(one).size <= maxFileBytes)
-      .slice(0, maxFilesPerFolder);
-  } catch {
-    // A folder that only the container may read.
-    return [];
-  }
-}
-
 /** The lines of a Compose file without those of other services, and the files with the variables of these. */
 function partsOf(file: string, services: readonly string[]): { lines: Line[]; envFiles: string[] } {
   const lineCounter = new LineCounter();
@@ -71,7 +56,7 @@ function partsOf(file: string, services: readonly string[]): { lines: Line[]; en
   const written: Record<string, { env_file?: unknown } | null> = document.toJS({ maxAliasCount: -1 })?.services ?? {};
   const envFiles = services
     .flatMap((service) => [written[service]?.env_file ?? []].flat())
-    .flatMap((entry) => filesAt(resolve(dirname(file), String(Object(entry).path ?? entry))));
+    .flatMap((entry) => smallFilesAt(resolve(dirname(file), String(Object(entry).path ?? entry))));
   return {
     lines: linesOf(file).filter(({ line }) => !foreign.some(({ from, to }) => from <= line && line <= to)),
     envFiles,

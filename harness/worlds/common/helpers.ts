@@ -63,3 +63,16 @@ export const helperExitError = (target: string, id: string, how: string, lastOut
     message: `The helper \`${id}\` of \`${target}\` exited ${how}${lastOutput === '' ? '' : `; its last output: ${lastOutput}`}.`,
     hint: 'Check its log, which is stored next to the run’s history.',
   });
+
+/** The containers of a target with its default number of nodes, and its helpers. */
+export function defaultContainersOf({
+  system,
+  reference,
+  roles,
+  defaultNodes,
+}: Target): Record<NodeId, SystemContainer> {
+  if (system === undefined) return {};
+  const nodes = Object.keys(roles(defaultNodes));
+  const own = nodes.map((node) => [node, system.container(node, nodes, reference)]);
+  return { ...Object.fromEntries(own), ...system.helpers?.(nodes, reference) };
+}

@@ -245,9 +245,20 @@ test.each([
 
 test('a fixed address is replaced with a notice, unless the file refers to it', () => {
   const withPeer = (peer: string) =>
-    containers(`services: { a: { image: a, command: "${peer}", networks: { default: { ipv4_address: 10.0.0.2 } } } }`);
-  expect(withPeer('10.0.0.20').a?.notices).toEqual([expect.stringContaining('ipv4_address')]);
-  expect(() => withPeer('10.0.0.2:80')).toThrow('the `ipv4_address` of `a`');
+    containers(`services: { a: { image: a, command: "${peer}", networks: { default: { ipv4_address: 10.0.0.2 } } } }`)
+      .a;
+  expect(withPeer('10.0.0.20')).toMatchObject({ notices: [expect.stringContaining('ipv4_address')] });
+  expect(withPeer('10.0.0.20')).not.toHaveProperty('address');
+  expect(withPeer('10.0.0.2:80')).toMatchObject({ address: '10.0.0.2' });
+  expect(withPeer('10.0.0.2:80')).not.toHaveProperty('notices');
+});
+
+test('fixed addresses that are in use and in two subnets are refused', () => {
+  const service = (address: string) =>
+    `{ image: a, command: ${address}, networks: { default: { ipv4_address: ${address} } } }`;
+  expect(() => containers(`services: { a: ${service('10.0.0.2')}, b: ${service('10.0.1.2')} }`)).toThrow(
+    'the `ipv4_address` of `b`',
+  );
 });
 
 test('a container that is defined by hand cannot get such a value either', () => {

@@ -14,8 +14,9 @@ import { type RuntimeOptions, runtimeKeys } from '../../core/model/stack/runtime
 import type { NodeId } from '../../core/model/types.ts';
 import { defined } from '../../core/util/defined.ts';
 import { normalFolder } from '../docker/storage/mounts.ts';
+import { keptAddressesOf } from './fixed-addresses.ts';
 import { type MountContext, storageOf, tmpfsOf } from './mounts.ts';
-import { fixedAddressesOf, noticesOf } from './notices.ts';
+import { noticesOf } from './notices.ts';
 import { isUnset, type Project, type Service } from './schema.ts';
 
 /** A service of a Compose project. */
@@ -59,7 +60,7 @@ export function deploymentOf(project: Project, options: DeploymentOptions): Depl
   const serviceOf = new Map(entries.flatMap(([name, service]) => nodeNames(name, service).map((id) => [id, service])));
   const context = { ...options, project, containers: serviceOf };
   refuseAmbiguousNames(project, refuse);
-  refuseUsedAddresses(project, refuse);
+  const addresses = keptAddressesOf(project, refuse);
 
   const containers = entries.flatMap(([name, service]) =>
     nodeNames(name, service).map((id, index) => {
@@ -69,7 +70,7 @@ export function deploymentOf(project: Project, options: DeploymentOptions): Depl
       if (ports.length > maxPorts) refuse(`\`services.${name}.ports\` with ${ports.length} ports (limit: ${maxPorts})`);
       const containerName = service.container_name ?? `${project.name}-${name}-${index + 1}`;
       const aliases = [name, containerName, service.hostname ?? name, ...aliasesOf(name, project)];
-      const notices = noticesOf(name, service, project);
+      const notices = noticesOf(name, service, project, addresses.get(name));
       const container: SystemContainer = {
         image: imageOf(name, service, project),
         ports,
@@ -83,6 +84,7 @@ export function deploymentOf(project: Project, options: DeploymentOptions): Depl
           targets: targetsOf(name, options.written),
         },
         ...defined({
+          address: addresses.get(name),
           resolvedWith: options.resolvedWith,
           build: buildOf(name, service, project, options),
           runtimeOptions: runtimeOptionsOf(service),
@@ -333,20 +335,6 @@ function refuseAmbiguousNames({ services }: Project, refuse: (reason: string) =>
       refuse(
         `the name \`${alias}\` in \`links\` or \`aliases\`, which stands for ${[...holders].join(' or ')} in different places`,
       );
-    }
-  }
-}
-
-/** Each run has its own subnet, so a fixed address is replaced. That works only if nothing refers to it. */
-function refuseUsedAddresses({ services, configs }: Project, refuse: (reason: string) => void): void {
-  const settings = JSON.stringify([configs, Object.values(services).map(({ networks: _, ...rest }) => rest)]);
-  for (const [name, service] of Object.entries(services)) {
-    for (const { key, address } of fixedAddressesOf(service)) {
-      const isUsed = settings
-        .split(address)
-        .slice(1)
-        .some((rest) => !/^\d/.test(rest));
-      if (isUsed) refuse(`the \`${key}\` of \`${name}\` (the file refers to ${address} instead of the name)`);
     }
   }
 }

@@ -14,7 +14,6 @@ import { type Fixture, hasCompose, listFixtures } from './resolve/testing/fixtur
 
 /** The projects that cannot be deployed, with the keys that the refusal must name. */
 const refused: Record<string, readonly string[]> = {
-  'fixed-addresses': ['ipv4_address'],
   'host-paths': ['propagation'],
   privileges: ['cap_add: NET_ADMIN', 'privileged'],
   'shared-namespaces': ['network_mode'],

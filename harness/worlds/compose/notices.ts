@@ -1,7 +1,9 @@
 /** Says what a run replaces in a Compose service, to keep it away from the user's data and from other runs. */
+import { fixedAddressesOf } from './fixed-addresses.ts';
 import { isUnset, type Project, type Service } from './schema.ts';
 
-export function noticesOf(name: string, service: Service, project: Project): string[] {
+/** @param kept the fixed address that it keeps */
+export function noticesOf(name: string, service: Service, project: Project, kept: string | undefined): string[] {
   const volumes = (service.volumes ?? []).flatMap(({ type, source = '' }) => {
     const { external, driver = 'local', driver_opts } = (type === 'volume' && project.volumes?.[source]) || {};
     const keys = keysSetIn({ external, driver: driver !== 'local', driver_opts });
@@ -9,22 +11,17 @@ export function noticesOf(name: string, service: Service, project: Project): str
   });
   const networks = Object.keys(service.networks ?? {}).flatMap((network) => {
     const { external, driver_opts, enable_ipv6, ipam } = project.networks?.[network] ?? {};
-    const keys = keysSetIn({ external, driver_opts, enable_ipv6, 'ipam.config': ipam?.config });
+    const keys = keysSetIn({ external, driver_opts, enable_ipv6, 'ipam.config': kept === undefined && ipam?.config });
     return keys === '' ? [] : [`The network \`${network}\` (${keys}) is replaced by the run's own IPv4 network.`];
   });
-  const addresses = fixedAddressesOf(service).map(
-    ({ key, address }) => `\`${name}\` does not get ${address} (\`${key}\`), so other services must use its name.`,
-  );
+  const addresses = fixedAddressesOf(service)
+    .filter(({ address }) => address !== kept)
+    .map(
+      ({ key, address }) => `\`${name}\` does not get ${address} (\`${key}\`), so other services must use its name.`,
+    );
   const swap = keysSetIn({ memswap_limit: service.memswap_limit, mem_swappiness: service.mem_swappiness });
   return [...volumes, ...networks, ...addresses, ...(swap === '' ? [] : [`\`${name}\` (${swap}) runs without swap.`])];
 }
-
-export const fixedAddressesOf = ({ networks = {} }: Service): { key: string; address: string }[] =>
-  Object.values(networks).flatMap((network) =>
-    (['ipv4_address', 'ipv6_address'] as const).flatMap((key) =>
-      network?.[key] ? [{ key, address: network[key] }] : [],
-    ),
-  );
 
 const keysSetIn = (values: Readonly<Record<string, unknown>>): string =>
   Object.entries(values)

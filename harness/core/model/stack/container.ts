@@ -39,6 +39,11 @@ export interface SystemContainer {
    * `hostname` it has another host name. Default: it keeps both.
    */
   readonly isRecreatedByCompose?: boolean;
+  /**
+   * A fixed IPv4 address. Those of a system must share their first three numbers, which the run's network then has too. So only one
+   * such run exists at a time. Default: any address.
+   */
+  readonly address?: string;
   /** Containers in `after` whose mounts and image volumes this one gets too. They then have no data folder. */
   readonly volumesFrom?: readonly { readonly node: string; readonly writable?: boolean }[];
   /** A user name or id, optionally with a group: `1000:1000`. */

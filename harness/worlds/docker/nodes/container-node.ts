@@ -216,7 +216,8 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
       // First, because removing the container cannot be undone.
       const reference = await parts.requireImage(next.image);
       await container.remove({ force: true, v: true });
-      if (getsNewAddress) address = address === parts.address ? spareAddressOf(address) : parts.address;
+      if (getsNewAddress && next.address === undefined)
+        address = address === parts.address ? spareAddressOf(address) : parts.address;
       container = await parts.create(reference, next, address);
       currentSetting = next;
     },

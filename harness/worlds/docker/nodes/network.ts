@@ -1,5 +1,6 @@
 /** The private network of a run. */
 import { randomInt } from 'node:crypto';
+import { HarnessError } from '#harness/core/util/errors';
 import { type Engine, reasonOf } from '../engine/engine.ts';
 
 /** The /24 networks from 198.19.0.0 on. The last ones of the range are left out, because OrbStack has used one for itself. */
@@ -15,6 +16,8 @@ export interface NetworkOptions {
    * address that way, and MySQL's Group Replication admits no others. Default: false.
    */
   readonly usesPools?: boolean;
+  /** An address that the network must have. */
+  readonly fixedAddress?: string | undefined;
 }
 
 /**
@@ -25,12 +28,14 @@ export async function createNetwork(
   engine: Engine,
   name: string,
   Labels: Record<string, string>,
-  { masquerades = false, usesPools = false }: NetworkOptions = {},
+  { masquerades = false, usesPools = false, fixedAddress }: NetworkOptions = {},
 ): Promise<{ name: string; prefix: string }> {
   const first = randomInt(subnetCount);
   for (let attempt = 0; attempt < subnetCount; attempt++) {
-    const offered = usesPools && attempt < offersToTry ? await offeredPrefix(engine, name, Labels) : undefined;
-    const prefix = offered ?? `198.19.${(first + attempt) % subnetCount}`;
+    const prefix =
+      fixedAddress?.replace(/\.\d+$/, '') ??
+      (usesPools && attempt < offersToTry ? await offeredPrefix(engine, name, Labels) : undefined) ??
+      `198.19.${(first + attempt) % subnetCount}`;
     try {
       await engine.createNetwork({
         Name: name,
@@ -47,10 +52,18 @@ export async function createNetwork(
       return { name, prefix };
     } catch (error) {
       if (!isTaken(reasonOf(error))) throw error;
+      if (fixedAddress !== undefined) throw subnetInUse(fixedAddress);
     }
   }
   throw new Error(`all of pitchpole's ${subnetCount} networks in 198.19.0.0/16 are in use`);
 }
+
+const subnetInUse = (address: string): HarnessError =>
+  new HarnessError({
+    code: 'bad-usage',
+    message: `The stack needs the fixed address ${address}, but another network of the engine has that subnet.`,
+    hint: 'If your own stack or another run is up, end it first, as with `docker compose down`. `docker network inspect` shows each subnet.',
+  });
 
 /** An engine tells which subnet it would choose only by making a network. Undefined if it has none left, or only small ones. */
 async function offeredPrefix(

@@ -19,6 +19,7 @@ import type { Preparation } from '../images/preparation.ts';
 import type { Phases } from '../phases.ts';
 import { createVolumes } from '../storage/volumes.ts';
 import type { Outside } from '../stubs/outside.ts';
+import { addressesIn } from './addresses.ts';
 import type { ContainerNode, NodeListener } from './container-node.ts';
 import { explainRefusal } from './container-options.ts';
 import { createNode, mechanismContainer, nodeFolder } from './fleet.ts';
@@ -144,11 +145,13 @@ async function create(
 ): Promise<Map<NodeId, Promise<StartingContainer>>> {
   const { engine, run, labels, target, variant, roles, seed, prepared } = options;
   const isolated = isIsolated(target);
+  const fixed = new Map(prepared.all.map((id) => [id, prepared.settings.get(id)?.address]));
   const { name: network, prefix } = await createNetwork(engine, `pitchpole-${run}`, labels, {
     masquerades: options.boundary?.hasOpenings,
+    fixedAddress: fixed.values().find(Boolean),
     usesPools: [...prepared.settings.values()].some(({ dockerDefaults }) => dockerDefaults),
   });
-  const addresses = Object.fromEntries(prepared.all.map((id, index) => [id, `${prefix}.${index + 11}`]));
+  const addresses = addressesIn(prefix, fixed);
   const wallEpoch = Date.now();
   const settingOf = (self: NodeId): SystemContainer =>
     prepared.settings.get(self) ??

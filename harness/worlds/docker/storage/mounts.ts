@@ -1,5 +1,5 @@
 /** Completes and validates the mounts of a container before anything is created. */
-import { readdirSync, type Stats, statSync } from 'node:fs';
+import { accessSync, constants, readdirSync, type Stats, statSync } from 'node:fs';
 import { join, posix, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Mount, SystemContainer } from '#harness/core/model/stack/container';
@@ -110,4 +110,20 @@ export function kindOf(path: string): 'file' | 'folder' | 'special' | 'missing' 
   if (stats === undefined) return 'missing';
   if (stats.isDirectory()) return 'folder';
   return stats.isFile() || path === '/dev/null' ? 'file' : 'special';
+}
+
+const maxFilesPerFolder = 20;
+const maxFileBytes = 256 * 1024;
+
+/** The files at a mounted path that may hold settings, and that this user may read. */
+export function smallFilesAt(path: string): string[] {
+  try {
+    const paths = kindOf(path) === 'folder' ? readdirSync(path).map((name) => join(path, name)) : [path];
+    const small = paths.filter((one) => kindOf(one) === 'file' && statSync(one).size <= maxFileBytes);
+    for (const file of small) accessSync(file, constants.R_OK);
+    return small.slice(0, maxFilesPerFolder);
+  } catch {
+    // Only the container may read them.
+    return [];
+  }
 }
