@@ -2,6 +2,8 @@
 
 import { dirname, resolve } from 'node:path';
 import { pick } from 'es-toolkit';
+import { searchedSystems } from '../../targets/systems/searched.ts';
+import { situations } from '../../workloads/contracts/database/situations.ts';
 import type { Context } from '../context.ts';
 import { filterNames, type Project } from '../lookup.ts';
 import { type ResolvedSettings, resolveSettings, settingsWith } from '../options/options.ts';
@@ -9,13 +11,8 @@ import { refuseInapplicable } from '../options/refuse.ts';
 import { databaseRows } from './options.ts';
 import type { Source } from './source.ts';
 
-/** The built-in systems whose containers form a cluster by themselves, so that they can be searched as a Compose file can. */
-const searchedSystems = ['etcd', 'consul', 'zookeeper', 'nats'];
-
 export const isOfDatabase = (pattern: string): boolean =>
-  /^[a-z\d-]+\/(restart|leader-dies|leader-cut-off|promoted-restarts|follower-cut-off|coordinators-lost|power-loss|recreate|generated)$/.test(
-    pattern,
-  );
+  [...Object.keys(situations), 'generated'].includes(/^[a-z\d-]+\/(.*)/.exec(pattern)?.[1] ?? '');
 
 /**
  * Starts the stack to find its databases, if the command needs them.
@@ -40,7 +37,13 @@ export async function withDatabaseOf(
   pattern: string | undefined,
   flags: object,
 ): Promise<Project> {
-  const own = pick(flags as Record<string, unknown>, ['world', 'allowAddress', ...Object.keys(databaseRows)]);
+  const own = pick(flags as Record<string, unknown>, [
+    'world',
+    'allowAddress',
+    'nodes',
+    'image',
+    ...Object.keys(databaseRows),
+  ]);
   const resolved = resolveSettings(own, context.variables, { ...project.config });
   const isKnown = pattern === undefined || filterNames(project.registry).includes(pattern);
   const needsStack = !isKnown || resolved.origins.compose === 'flag';
@@ -66,14 +69,16 @@ async function sourceFor(
   const known = filterNames(registry);
   if (files.length > 0) return names.length > 0 && names.every(isOwn) ? undefined : { files };
   if (names.some(isOwn)) return undefined;
-  const system = searchedSystems.find(
-    (name) => name in registry.targets && [name, `${name}/generated`].includes(first),
-  );
-  if (system === first && second === undefined && origins.search === 'flag') return { system };
+  const system = Object.keys(searchedSystems).find((name) => [name, `${name}/generated`].includes(first));
+  const isSearch = system === first && second === undefined && origins.search === 'flag';
   const isDefault = names.length === 0 && configFile === undefined && settings.grep === undefined;
-  if (!isDefault && !names.some((name) => !known.includes(name) && isOfDatabase(name))) return undefined;
+  const isNamed = names.some((name) => !known.includes(name) && isOfDatabase(name));
+  if (!isSearch && !isDefault && !isNamed) return undefined;
   const { findComposeFiles } = await import('./index.ts');
-  return findComposeFiles(context.folder, context.variables) ?? (system === undefined ? undefined : { system });
+  const isBuiltIn = system !== undefined && system in registry.targets;
+  return (
+    findComposeFiles(context.folder, context.variables) ?? (isBuiltIn ? { system, nodes: settings.nodes } : undefined)
+  );
 }
 
 /** The value of `compose`. In the config file, it is relative to that. */

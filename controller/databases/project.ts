@@ -7,16 +7,21 @@ import { relativePath } from '../../harness/core/util/shell.ts';
 import type { Survey } from '../../harness/databases/found.ts';
 import { survey } from '../../harness/databases/survey/survey.ts';
 import { families } from '../../targets/systems/families.ts';
+import { searchedSystems } from '../../targets/systems/searched.ts';
 import { registryUrl } from '../build-registry.ts';
 import type { Context } from '../context.ts';
 import type { Project } from '../lookup.ts';
 import type { ResolvedSettings } from '../options/options.ts';
+import { containersOnImage } from '../running/against.ts';
 import { openClusters } from '../running/clusters.ts';
 import { acceptedBy, credentialsOf, flagsOf, refuseInvalid, refuseUnused, writesFor } from './given.ts';
 import { overviewOf, untestedIn } from './overview.ts';
 import { loadDrivers, registryOfDatabases } from './registry.ts';
 import { type Source, stackOf } from './source.ts';
 import type { Databases } from './targets.ts';
+
+/** Which functions of a database a search has reached is of no use to those who run it. */
+const defaults = { world: 'docker', skipCoverage: true } as const;
 
 /** @throws HarnessError if the stack does not start, has no known database, or does not fit the settings */
 export async function projectWithDatabases(
@@ -47,7 +52,7 @@ export async function projectWithDatabases(
   setEnvironmentData('databases', databases);
   return {
     ...project,
-    ...(await registryOfDatabases({ world: 'docker' as const, ...project.config }, databases)),
+    ...(await registryOfDatabases({ ...defaults, ...project.config }, databases)),
     url: url.href,
     composeFiles: origins.compose === 'config' ? [] : shown,
     databaseFlags: flagsOf(resolved),
@@ -63,7 +68,9 @@ async function surveyOf(
 ): Promise<Survey> {
   const { folder, signal, stderr } = context;
   const log = (text: string): void => stderr.write(`${text}\n`);
-  const stack = await stackOf(source);
+  const written = await stackOf(source);
+  const stack = { ...written, containers: containersOnImage(written.containers, settings.image) };
+  const usual = 'system' in source ? searchedSystems[source.system]?.writes : undefined;
   const credentials = credentialsOf(context, settings);
   const clusters = await openClusters(project, false, log, settings);
   log(`Starting ${subject} once, to ask its servers what they are.`);
@@ -71,7 +78,7 @@ async function surveyOf(
     ...credentials,
     families,
     createWorld: clusters.createWorld,
-    writesOf: (family) => writesFor(family, settings),
+    writesOf: (family) => ({ ...usual, ...writesFor(family, settings) }),
     files: 'files' in source ? source.files : [],
     folder: resolve(folder),
     signal,

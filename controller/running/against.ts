@@ -3,6 +3,7 @@
  * prints the differences. The comparison does not affect the exit code.
  */
 
+import { mapValues } from 'es-toolkit';
 import { describeServiceLevel, serviceLevelsOf } from '../../checkers/availability/slo.ts';
 import type { SystemContainer } from '../../harness/core/model/stack/container.ts';
 import type { System } from '../../harness/core/model/target.ts';
@@ -79,6 +80,16 @@ export function baselineImages(images: string | undefined, against: string): str
         (service !== undefined || candidate.length === 1 || repositoryOf(other.image) === repositoryOf(image)),
     );
   return [...candidate.filter((choice) => !isReplaced(choice)), ...older].map(imageText).join(',');
+}
+
+/** The same for containers that belong to no target yet. */
+export function containersOnImage(
+  containers: Readonly<Record<NodeId, SystemContainer>>,
+  images: string | undefined,
+): Record<NodeId, SystemContainer> {
+  const nodes = mapValues(containers, ({ image }) => image);
+  const assigned = assignImages(choicesOf(images), { nodes }, (choice) => `--image ${imageText(choice)}`);
+  return mapValues(containers, (container, id) => withImage(container, assigned.get(id)));
 }
 
 /** For the replay commands in reports. */

@@ -13,7 +13,7 @@ import { searchInSimulator } from '../../harness/loop/search/simulated.ts';
 import { SeedBudget } from '../../harness/loop/seeds/budget.ts';
 import { seedsInRealTime } from '../../harness/loop/seeds/real-time.ts';
 import { seedsInSimulator } from '../../harness/loop/seeds/simulated.ts';
-import { defaultContainersOf } from '../../harness/worlds/common/helpers.ts';
+import { containersOf } from '../../harness/worlds/common/helpers.ts';
 import type { Target } from '../../targets/catalogue/flaws.ts';
 import type { CatalogueJob } from '../../targets/catalogue/job.ts';
 import { type CataloguePlayer, runVariants } from '../../targets/catalogue/pairs/run-variants.ts';
@@ -120,8 +120,7 @@ async function searchInTurn(
 
 /** Two clusters with fixed addresses cannot exist at once either. */
 const isHeavy = ({ target }: Job): boolean =>
-  target.system?.isHeavy === true ||
-  Object.values(defaultContainersOf(target)).some(({ address }) => address !== undefined);
+  target.system?.isHeavy === true || Object.values(containersOf(target)).some(({ address }) => address !== undefined);
 
 async function onThisThread(job: Job, options: SuiteOptions, isAlone: boolean, finish: Finish): Promise<void> {
   if (job.test.kind !== 'points') return onSeeds(job, seedsInRealTime, finish);

@@ -1,6 +1,6 @@
 /** The advice of a table of costs, as every reporter shows it. */
 
-import type { Advice } from '../../harness/core/costs/advice.ts';
+import { describeAdvice } from '../../harness/core/costs/advice.ts';
 import { labelOfCause } from '../../harness/core/costs/labels.ts';
 import type { Costs } from '../../harness/core/costs/model.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
@@ -19,7 +19,10 @@ const subjects = { loss: 'Lost writes', outage: 'Outage' };
 export function adviceItems({ rows, leaderName }: Costs): AdviceItem[] {
   return (['loss', 'outage'] as const).flatMap((on) => {
     const advised = rows.flatMap(({ cause, advice = [] }) => {
-      const paragraphs = advice.filter((one) => one.on === on).map(paragraphOf);
+      const paragraphs = advice
+        .filter((one) => one.on === on)
+        .map(describeAdvice)
+        .map(visible);
       return paragraphs.length === 0 ? [] : { label: labelOfCause(cause, leaderName), paragraphs };
     });
     return groupsOf(advised, ({ paragraphs }) => paragraphs.join('\n')).map((same) => ({
@@ -27,12 +30,4 @@ export function adviceItems({ rows, leaderName }: Costs): AdviceItem[] {
       paragraphs: same[0].paragraphs,
     }));
   });
-}
-
-function paragraphOf({ setting, remedy, price }: Advice): string {
-  const sentences = price === undefined ? [remedy] : [remedy, `Price: ${price}`];
-  if (setting === undefined) return visible(sentences.join(' '));
-  const { name, value, setAt } = setting;
-  const place = setAt === undefined ? '' : ` (${setAt.file}:${setAt.line})`;
-  return visible([`\`${name}\` is ${value === '' ? 'not set' : `\`${value}\``}${place}.`, ...sentences].join(' '));
 }

@@ -95,6 +95,7 @@ const seconds: Readonly<Record<string, number>> = {
   'systems/kafka': 400,
   'systems/mariadb': 60,
   'systems/memcached': 50,
+  'systems/mongodb': 100,
   'systems/mosquitto': 40,
   'systems/mysql': 100,
   'systems/nats': 70,

@@ -13,6 +13,7 @@ import { hystrix } from './hystrix/patterns.ts';
 import { kafka } from './kafka/patterns.ts';
 import { mariadb } from './mariadb/patterns.ts';
 import { memcached } from './memcached/patterns.ts';
+import { mongodb } from './mongodb/patterns.ts';
 import { mosquitto } from './mosquitto/patterns.ts';
 import { mysql } from './mysql/patterns.ts';
 import { nats } from './nats/patterns.ts';
@@ -36,6 +37,7 @@ export const systems = {
   postgres,
   patroni,
   redis,
+  mongodb,
   kafka,
   zookeeper,
   consul,

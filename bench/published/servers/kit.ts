@@ -1,7 +1,6 @@
 /** What the configs of the servers share. `bench/servers.ts` builds the image, installs the drivers, and names both in variables. */
 import { createHash, createHmac } from 'node:crypto';
 import { createRequire } from 'node:module';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type Config, defineConfig, type SystemContainer, type Target } from 'pitchpole';
 import { marks } from './marks.ts';
 
@@ -27,7 +26,7 @@ export const started =
     environment: {
       NODE: node,
       HOME: '/data',
-      PATH: '/opt/server/conda/bin:/usr/lib/postgresql/15/bin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
+      PATH: '/opt/server/conda/bin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
     },
     ports,
     dataFolder: '/data',
@@ -50,15 +49,6 @@ export async function ask<Answer>(url: string, method = 'GET', body?: object, he
     ...sent,
   });
   return (await response.json().catch(() => ({}))) as Answer;
-}
-
-/** Asks 50 times, for a change that may take longer than the 5 s of a call's `poll`. */
-export async function waitFor(what: string, pauseMs: number, isDone: () => Promise<boolean>): Promise<void> {
-  for (let turn = 0; turn < 50; turn++) {
-    if (await isDone()) return;
-    await sleep(pauseMs);
-  }
-  throw new Error(`Waited in vain for ${what}.`);
 }
 
 export interface S3Key {

@@ -16,15 +16,13 @@ interface Measured {
   readonly isRight: boolean;
 }
 
-const pattern = 'service/generated';
-
 function resultIn(folder: string): TestResult | undefined {
   const run = latestRun(folder);
   return run === undefined ? undefined : readSuite(join(folder, run)).findings[0]?.tests[0];
 }
 
 export async function search(
-  { pitchpole, fails }: Prepared,
+  { pitchpole, pattern, fails }: Prepared,
   { time, seed, workers, world }: Options,
 ): Promise<Measured> {
   const lanes = world === 'sim' ? ['--workers', workers] : [];
@@ -58,7 +56,7 @@ export async function search(
 
 const repeatedSeeds = 5;
 
-export async function repeat({ pitchpole }: Prepared, options: Options): Promise<Measured> {
+export async function repeat({ pitchpole, pattern }: Prepared, options: Options): Promise<Measured> {
   const differing: number[] = [];
   for (let seed = Number(options.seed); seed < Number(options.seed) + repeatedSeeds; seed++) {
     const words = [pattern, '-w', 'sim', '--seed', String(seed), '--duration', '10s'];
@@ -85,6 +83,7 @@ async function besideBusyProcesses<T>(work: () => Promise<T>): Promise<T> {
 }
 
 export async function compareStarts(server: Prepared, { seed }: Options): Promise<Measured> {
+  if (server.builtIn !== undefined) return { text: 'only a config marks the end of its start', isRight: true };
   // The first start unpacks the image, and compiles the kernel.
   await startSeconds(server, 'sim', seed);
   const simulated = await startSeconds(server, 'sim', seed);
@@ -94,7 +93,7 @@ export async function compareStarts(server: Prepared, { seed }: Options): Promis
 }
 
 /** In the simulator, that is all work since the config was loaded. On containers, it is only their own. */
-async function startSeconds({ pitchpole }: Prepared, world: string, seed: string): Promise<number> {
+async function startSeconds({ pitchpole, pattern }: Prepared, world: string, seed: string): Promise<number> {
   let [before, seconds] = [Number.NaN, Number.NaN];
   await pitchpole(['replay', pattern, '-w', world, '--seed', seed], async (line, stop) => {
     if (line === marks.loaded) before = machineSeconds();

@@ -5,7 +5,6 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { connectEngine } from '#harness/worlds/docker/engine/engine';
 import { targetImage } from '#harness/worlds/docker/images/images';
-import { provideImages } from '#test/examples/images';
 import { program } from '#test/testing/program';
 import { type Server, servers } from './servers.ts';
 
@@ -13,7 +12,9 @@ import { type Server, servers } from './servers.ts';
 type MarkListener = (line: string, stop: () => void) => Promise<void>;
 
 export interface Prepared extends Server {
-  /** Runs a command of pitchpole on the server's config. `folder` gets its runs, and its output as `output.log`. */
+  /** The test that searches it. */
+  readonly pattern: string;
+  /** Runs a command of pitchpole on the server. `folder` gets its runs, and its output as `output.log`. */
   pitchpole(words: readonly string[], onMark?: MarkListener): Promise<{ code: number; out: string; folder: string }>;
 }
 
@@ -21,19 +22,21 @@ export async function prepare(name: string): Promise<Prepared> {
   const server = servers[name] as Server;
   const root = resolve('.pitchpole/bench/servers', name);
   mkdirSync(root, { recursive: true });
-  const { image, drivers } = server;
-  if (image === undefined) await provideImages(['postgres:15', 'redis:7']);
+  const { builtIn, image, drivers } = server;
   const built = image && (await targetImage({ name: 'server', ...image }, { engine: connectEngine() }));
   if (drivers !== undefined)
     await execa('npm', ['install', '--ignore-scripts', '--no-audit', '--no-fund', '--prefix', root, ...drivers]);
   const config = fileURLToPath(new URL(`./${name}/pitchpole.config.ts`, import.meta.url));
+  const [system = 'service', ...flags] = builtIn ?? [undefined, '--config', config];
   const env = { IMAGE: built ?? '', DRIVERS: root, NO_COLOR: '1' };
   return {
     ...server,
+    pattern: `${system}/generated`,
     async pitchpole(words, onMark) {
       const folder = mkdtempSync(join(root, 'run-'));
-      const command = [program, ...words, '--config', config, '--out', folder];
+      const command = [program, ...words, ...flags, '--out', folder];
       const child = execa(process.execPath, command, {
+        cwd: root,
         env: { ...env, MARKS: onMark ? '1' : '' },
         reject: false,
         all: true,

@@ -23,3 +23,11 @@ export interface GoverningSetting {
 /** Losses come first. The advice on one of them keeps its order. */
 export const addAdvice = (a: readonly Advice[] = [], b: readonly Advice[] = []): Advice[] =>
   uniqBy([...a, ...b], (advice) => JSON.stringify(advice)).sort((one, other) => one.on.localeCompare(other.on));
+
+export function describeAdvice({ setting, remedy, price }: Omit<Advice, 'on'>): string {
+  const sentences = price === undefined ? [remedy] : [remedy, `Price: ${price}`];
+  if (setting === undefined) return sentences.join(' ');
+  const { name, value, setAt } = setting;
+  const place = setAt === undefined ? '' : ` (${setAt.file}:${setAt.line})`;
+  return [`\`${name}\` is ${value === '' ? 'not set' : `\`${value}\``}${place}.`, ...sentences].join(' ');
+}

@@ -64,15 +64,11 @@ export const helperExitError = (target: string, id: string, how: string, lastOut
     hint: 'Check its log, which is stored next to the run’s history.',
   });
 
-/** The containers of a target with its default number of nodes, and its helpers. */
-export function defaultContainersOf({
-  system,
-  reference,
-  roles,
-  defaultNodes,
-}: Target): Record<NodeId, SystemContainer> {
+/** The containers of a target, and its helpers. @param count the number of nodes. Default: the target's own. */
+export function containersOf(target: Target, count = target.defaultNodes): Record<NodeId, SystemContainer> {
+  const { system, reference, roles } = target;
   if (system === undefined) return {};
-  const nodes = Object.keys(roles(defaultNodes));
+  const nodes = Object.keys(roles(count));
   const own = nodes.map((node) => [node, system.container(node, nodes, reference)]);
   return { ...Object.fromEntries(own), ...system.helpers?.(nodes, reference) };
 }

@@ -5,7 +5,7 @@ import type { Completion, Invocation, Json, VariantSettings } from '#harness/cor
 import { createRandom } from '#harness/core/util/random';
 import { classify, registerClient, setClient, transactionClient } from './client.ts';
 import { leads, system } from './cluster.ts';
-import { certainFailures, GatewayError } from './gateway.ts';
+import { certainFailures, GatewayError } from './connection.ts';
 
 describe('error classification', () => {
   const write = (code: string, message: string) => classify({ action: 'write' }, new GatewayError(code, message)).type;

@@ -2,7 +2,7 @@
 import { promisedClient } from '#harness/core/model/define';
 import type { ClientFactory, Connection } from '#harness/core/model/target';
 import type { Completion, Invocation, Json, VariantSettings } from '#harness/core/model/types';
-import { certainFailures, GatewayError, post } from './gateway.ts';
+import { certainFailures, GatewayError, post } from './connection.ts';
 
 /**
  * Short enough for several attempts during a fault. An election takes 1 to 2 s, so operations caught in one are `info`.

@@ -8,7 +8,7 @@
 import type { ImageRecipe, System } from '#harness/core/model/target';
 import type { Json, NodeId } from '#harness/core/model/types';
 import { fetchJson } from '../parts/http.ts';
-import { post, type Status } from './gateway.ts';
+import { post, type Status } from './connection.ts';
 
 /** Serves gRPC and its JSON gateway. */
 export const clientPort = 2379;

@@ -5,7 +5,7 @@ import { clientsOf } from '../parts/actions.ts';
 import { endpointAt } from '../parts/http.ts';
 import { type Locks, lockActions } from '../parts/versioned.ts';
 import { encode, parse, type Range } from './client.ts';
-import { post } from './gateway.ts';
+import { post } from './connection.ts';
 
 function locksAt(address: string): Locks {
   const call = <T>(path: string, body: object): Promise<T> => post(address, path, body, 2000);

@@ -24,9 +24,9 @@ export const system: System = {
       return prepareScript();
     },
   },
-  container(node, nodes, { consumer, commitsFirst, skipsRepeats }) {
+  container(node, nodes, { consumer, commitsFirst, skipsRepeats, flushes }) {
     const consumes = consumer === true && node === nodes[0];
-    const lines = Object.entries(optionsOf(node, nodes)).map(([name, value]) => `${name}=${value}`);
+    const lines = Object.entries(optionsOf(node, nodes, flushes === true)).map(([name, value]) => `${name}=${value}`);
     return {
       image: 'kafka',
       command: ['bash', '-c', startScript],
@@ -63,7 +63,6 @@ export const system: System = {
         Object.keys(addresses).length,
       ),
       'unclean.leader.election.enable': variant.uncleanElections === true,
-      ...(variant.flushes === true ? { 'flush.messages': 1 } : {}),
     }),
 };
 
@@ -148,9 +147,11 @@ export const placeOf = (node: NodeId, nodes: readonly NodeId[]) => ({
   'log.dirs': '/data/kafka',
 });
 
-const optionsOf = (node: NodeId, nodes: readonly NodeId[]) => ({
+const optionsOf = (node: NodeId, nodes: readonly NodeId[], flushes: boolean) => ({
   ...placeOf(node, nodes),
   'auto.create.topics.enable': false,
+  'default.replication.factor': Math.min(3, nodes.length),
+  ...(flushes && { 'log.flush.interval.messages': 1 }),
   'min.insync.replicas': Math.min(2, nodes.length),
   'offsets.topic.replication.factor': Math.min(3, nodes.length),
   'transaction.state.log.replication.factor': Math.min(3, nodes.length),

@@ -25,6 +25,9 @@ export const setUp = [
   ...tables,
   'create user client',
   'grant select, insert, update, replication slave on *.* to client',
+  // The search logs in as an administrator.
+  'create user root',
+  'grant all on *.* to root',
 ]
   .map((statement) => `${statement};`)
   .join('\n');

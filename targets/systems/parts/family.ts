@@ -1,4 +1,5 @@
 /** What the definitions of the families share. */
+import { describeAdvice } from '#harness/core/costs/advice';
 import { counted } from '#harness/core/measure/format';
 import type { ExaminedProcess } from '#harness/core/model/stack/examination';
 import type { Nanos } from '#harness/core/model/types';
@@ -43,6 +44,17 @@ export const withReplicas = (count: number): string =>
   count === 0 ? 'one server' : `a primary and ${counted(count, 'replica')}`;
 
 export const remedyIf = (applies: boolean, remedy: Remedy): Remedy[] => (applies ? [remedy] : []);
+
+/** The same remedies as one text, for a probe of `--system-config`. */
+export const asText = (remedies: readonly Remedy[]): string =>
+  remedies.map(describeAdvice).join(' ') || 'No setting that pitchpole knows changes this.';
+
+/** For the setting that says how long a silent server is waited for. */
+export const adviceOnTimeout = (name: string, value: string): Remedy => ({
+  setting: { name, value },
+  remedy: 'A lower value gives a silent server up sooner.',
+  price: priceOfHaste,
+});
 
 export const tooFewVoters: Remedy = {
   remedy: 'No setting prevents this: without one of two members, the other has no majority. Run three.',

@@ -3,7 +3,7 @@ import type { ClientFactory } from '#harness/core/model/target';
 import type { Json, VariantSettings } from '#harness/core/model/types';
 import { clientsOf, Refusal } from '../parts/actions.ts';
 import { type Grant, lockActions, registerActions, type Versioned } from '../parts/versioned.ts';
-import { openSession } from './session.ts';
+import { openSession } from './connection.ts';
 
 async function lockAt(address: string, key: string, ttlMs: number): Promise<Grant | undefined> {
   const { create, get, close } = await openSession(address, ttlMs);

@@ -39,6 +39,8 @@ function topicsOf(cause: Cause): Topics {
   if (cause.kind !== 'fault') return { loss: ['crash', 'replication', 'power'], outage: [] };
   if (cause.group !== undefined) return situations['coordinators-lost'];
   if (cause.nemesis === 'power' || cause.nemesis === 'crash-point') return situations['power-loss'];
-  if (cause.role === 'follower' || cause.role === 'followers') return situations['follower-cut-off'];
+  if (cause.role === 'follower') return situations['follower-cut-off'];
+  // No spare helps if all are away.
+  if (cause.role === 'followers') return { ...situations['follower-cut-off'], outage: [] };
   return situations[cause.nemesis === 'kill' ? 'restart' : 'leader-cut-off'];
 }

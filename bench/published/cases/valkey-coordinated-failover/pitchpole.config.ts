@@ -1,7 +1,8 @@
 import type { ContractCall } from 'pitchpole';
 import { only } from '../../kit/containers.ts';
-import { command, waitFor, waitForPromotion } from '../../kit/redis/client.ts';
+import { command, waitForPromotion } from '../../kit/redis/client.ts';
 import { servers, watched } from '../../kit/redis/sentinel.ts';
+import { waitFor } from '../../kit/wait.ts';
 
 /** Sentinel chooses the successor by the priorities, which it reads every 10 s. */
 async function switchover(call: ContractCall<string>): Promise<void> {

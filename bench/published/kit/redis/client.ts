@@ -1,7 +1,7 @@
 /** The client of a primary with replicas that speak the protocol of Redis. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import type { ContractCall } from 'pitchpole';
+import { waitFor } from '../wait.ts';
 
 type Call<Input = null> = ContractCall<Input, Redis>;
 
@@ -14,15 +14,6 @@ export async function connect(address: string): Promise<Redis> {
 export async function command(address: string, name: string, ...words: (string | number)[]): Promise<string> {
   const redis = await connect(address);
   return String(await redis.call(name, ...words).finally(() => redis.disconnect()));
-}
-
-/** Asks 50 times, for a change that may take longer than the 5 s of a call's `poll`. */
-export async function waitFor(what: string, pauseMs: number, isDone: () => Promise<boolean>): Promise<void> {
-  for (let turn = 0; turn < 50; turn++) {
-    if (await isDone()) return;
-    await sleep(pauseMs);
-  }
-  throw new Error(`Waited in vain for ${what}.`);
 }
 
 export const waitForPromotion = ({ input, address }: ContractCall<string>): Promise<void> =>

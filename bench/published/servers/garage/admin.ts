@@ -1,7 +1,8 @@
 /** Garage's administration: changes of the layout, and repairs. */
 import { createPrivateKey, createPublicKey } from 'node:crypto';
 import type { ContractCall, QuorumOptions } from 'pitchpole';
-import { ask, waitFor } from '../kit.ts';
+import { waitFor } from '../../kit/wait.ts';
+import { ask } from '../kit.ts';
 
 interface Layout {
   readonly version: number;

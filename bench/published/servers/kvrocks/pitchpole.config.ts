@@ -1,7 +1,7 @@
 // Apache Kvrocks with one primary and two asynchronous replicas, without failover.
 import { defineService, replication } from 'pitchpole';
+import { client } from '../../kit/redis/client.ts';
 import { foundedByFirst, only } from '../kit.ts';
-import { client } from '../redis.ts';
 
 export default only(
   defineService({

@@ -2,11 +2,13 @@
 import { badUsage } from '#harness/configuration/files';
 import type { ConfigFiles, Configuration, Deployment } from '#harness/core/model/configuration';
 import { milliseconds, seconds } from '#harness/core/model/define';
+import { asText } from '../../parts/family.ts';
 import { followingPrimary, readAfterWrite } from '../../parts/probes.ts';
 import { raftGuarantees, syncOnceStarted } from '../../parts/raft-probes.ts';
 import { allOfRole } from '../../parts/scenarios.ts';
 import { lastValue, withContainers } from '../../parts/settings.ts';
 import { script } from '../../parts/shell.ts';
+import { adviceOnElections } from '../advice.ts';
 import { registerClient, setClient } from '../client.ts';
 import { port, program, startAgent, system } from '../cluster.ts';
 import { adaptServer } from './adapt.ts';
@@ -75,7 +77,7 @@ function deploy(files: ConfigFiles): Deployment {
           'The client decides: this one reads with `?consistent`. To test the other modes, add --set reads=default or --set reads=stale.',
       },
       election: {
-        advice: `A lower \`performance.raft_multiplier\` (default: ${defaultMultiplier}) detects the failure sooner, but also starts an election after a short stall.`,
+        advice: asText(adviceOnElections(electionTimeoutMs / 1000)),
         settings: ['performance.raft_multiplier'],
       },
       duplicates: {

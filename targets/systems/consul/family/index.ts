@@ -9,15 +9,8 @@ import {
   type Plan,
 } from '#harness/databases/family';
 import { askHttp } from '#harness/databases/wire';
-import {
-  foldersOpenIn,
-  gapOfCount,
-  membersAmong,
-  priceOfHaste,
-  remedyIf,
-  tooFewVoters,
-  votingAmong,
-} from '../../parts/family.ts';
+import { foldersOpenIn, gapOfCount, membersAmong, remedyIf, tooFewVoters, votingAmong } from '../../parts/family.ts';
+import { adviceOnElections } from '../advice.ts';
 import { open } from '../connection.ts';
 import { connect } from './session.ts';
 
@@ -94,14 +87,7 @@ function plan(cluster: readonly Instance<Facts>[]): Plan {
         remedy:
           'In this mode, Consul keeps everything in memory. Start it with `-server`, `-bootstrap-expect` and `-data-dir` instead.',
       }),
-      detection:
-        members.length === 2
-          ? [tooFewVoters]
-          : remedyIf(!isInMemory && electionTimeout > 1, {
-              setting: { name: 'raft_multiplier', value: String(electionTimeout) },
-              remedy: 'Set it to `1`, under `performance`.',
-              price: priceOfHaste,
-            }),
+      detection: members.length === 2 ? [tooFewVoters] : adviceOnElections(isInMemory ? 1 : electionTimeout),
       follower: remedyIf(members.length === 2, tooFewVoters),
     },
   };

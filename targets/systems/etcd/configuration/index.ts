@@ -1,11 +1,13 @@
 /** Runs an etcd cluster with a user's `etcd.conf.yml`. Every member gets a copy of the one file. */
 import type { ConfigFiles, Configuration, Deployment } from '#harness/core/model/configuration';
 import { milliseconds, seconds } from '#harness/core/model/define';
+import { adviceOnTimeout, asText } from '../../parts/family.ts';
 import { followingPrimary, readAfterWrite } from '../../parts/probes.ts';
 import { raftGuarantees, syncOnceStarted } from '../../parts/raft-probes.ts';
 import { allOfRole } from '../../parts/scenarios.ts';
 import { lastValue, withContainers } from '../../parts/settings.ts';
 import { script } from '../../parts/shell.ts';
+import { adviceOnSync } from '../advice.ts';
 import { setClient } from '../client.ts';
 import { clientPort, peerPort, system, timing } from '../cluster.ts';
 import { adaptMember, memberNames } from './adapt.ts';
@@ -67,7 +69,7 @@ function deploy(files: ConfigFiles): Deployment {
       members,
       electionTimeoutMs,
       power: {
-        advice: 'etcd syncs its log before it acknowledges a write, unless `unsafe-no-fsync` is true.',
+        advice: asText(adviceOnSync(lastValue(settings, 'unsafe-no-fsync'))),
         settings: ['unsafe-no-fsync'],
       },
       reads: {
@@ -75,8 +77,7 @@ function deploy(files: ConfigFiles): Deployment {
           'The client decides: reads are linearizable unless it asks for `serializable`. To test such clients, add --set serializableReads=true.',
       },
       election: {
-        advice:
-          'A lower `election-timeout` detects the failure sooner, but also starts an election after a short stall.',
+        advice: asText([adviceOnTimeout('election-timeout', String(electionTimeoutMs))]),
         settings: ['election-timeout', 'heartbeat-interval'],
       },
       duplicates: { notApplicable: 'etcd never repeats a request by itself' },

@@ -11,17 +11,17 @@ import {
 } from '#harness/databases/family';
 import { askHttp } from '#harness/databases/wire';
 import {
+  adviceOnTimeout,
   foldersOpenIn,
   gapOfCount,
-  priceOfHaste,
-  priceOfSync,
   remedyIf,
   tooFewVoters,
   using,
   valueInFiles,
   votingAmong,
 } from '../../parts/family.ts';
-import { open, type Status } from '../gateway.ts';
+import { adviceOnSync } from '../advice.ts';
+import { open, type Status } from '../connection.ts';
 import { connect, ownRange } from './session.ts';
 
 interface Facts {
@@ -85,26 +85,17 @@ function refuse(error: unknown): never {
 
 function plan(members: readonly Instance<Facts>[]): Plan {
   const timeout = optionOf(members[0] as Instance<Facts>, 'election-timeout') ?? '1000';
-  const skipsSyncs = members.some((member) => /^(true|t|1)$/i.test(optionOf(member, 'unsafe-no-fsync') ?? ''));
   return {
     // A member waits up to twice its timeout.
     ...votingAmong(members, milliseconds(2 * Number(timeout))),
     hasCopies: members.length > 1,
     writing: 'one key with each `put`',
     advice: {
-      power: remedyIf(skipsSyncs, {
-        setting: { name: 'unsafe-no-fsync', value: 'true' },
-        remedy: 'Remove it.',
-        price: priceOfSync,
-      }),
+      power: members.flatMap((member) => adviceOnSync(optionOf(member, 'unsafe-no-fsync'))).slice(0, 1),
       detection:
         members.length === 2
           ? [tooFewVoters]
-          : remedyIf(members.length > 2, {
-              setting: { name: 'election-timeout', value: timeout },
-              remedy: 'A lower value starts the election sooner.',
-              price: priceOfHaste,
-            }),
+          : remedyIf(members.length > 2, adviceOnTimeout('election-timeout', timeout)),
       follower: remedyIf(members.length === 2, tooFewVoters),
     },
   };

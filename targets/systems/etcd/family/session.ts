@@ -1,7 +1,7 @@
 /** Each number is a key below one prefix. */
 import { type Endpoint, ownName, type Session } from '#harness/databases/family';
 import { numbersIn } from '../../parts/family.ts';
-import { open, type Status } from '../gateway.ts';
+import { open, type Status } from '../connection.ts';
 
 /** `0` comes right after `/`. */
 export const ownRange = { key: btoa(`${ownName}/`), range_end: btoa(`${ownName}0`) };

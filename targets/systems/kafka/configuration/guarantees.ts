@@ -3,9 +3,11 @@ import type { ConfigSetting, Deployment, Probe } from '#harness/core/model/confi
 import { seconds } from '#harness/core/model/define';
 import type { Scenario } from '#harness/core/model/target';
 import type { VariantSettings } from '#harness/core/model/types';
+import { adviceOnTimeout, asText } from '../../parts/family.ts';
 import { powerLoss, writesUnder } from '../../parts/probes.ts';
 import { between } from '../../parts/scenarios.ts';
 import { lastValue } from '../../parts/settings.ts';
+import { adviceOnReplication, adviceOnSync } from '../advice.ts';
 
 /** With one key, all records go to one partition, so that the clients have one leader to find. */
 const appending = (scenario: Scenario, settings: VariantSettings): Scenario => ({
@@ -27,8 +29,7 @@ export function guaranteesOf(
   const power: Probe = {
     about: `${brokers === 1 ? 'the broker loses' : 'all brokers lose'} power`,
     scenario: appending({ ...powerLoss(), recoverWithin: seconds(90), leastSuccess: 0.005 }, { replicas }),
-    advice:
-      'By default, Kafka relies on replicas that do not lose power together. Only `log.flush.interval.messages=1` syncs each record before it is acknowledged. It makes writes slower.',
+    advice: asText(adviceOnSync(lastValue(settings, 'log.flush.interval.messages'))),
     settings: ['log.flush.interval.messages'],
   };
   const shared = {
@@ -47,8 +48,9 @@ export function guaranteesOf(
       recovery: { ...power, advice, settings: ['default.replication.factor'] },
     };
   }
+  const sessionMs = lastValue(settings, 'broker.session.timeout.ms') ?? '9000';
   // The time until the controllers have given up on a broker, even if they must first elect a leader themselves.
-  const fencing = Math.ceil(Number(lastValue(settings, 'broker.session.timeout.ms') ?? 9000) / 1000) + 8;
+  const fencing = Math.ceil(Number(sessionMs) / 1000) + 8;
   const cut = between(3, 9 + fencing, 'partition', { shape: 'isolate-primary', patienceMs: 10_000 });
   const cutOff = {
     about: "the partition's leader is cut off from the other brokers but not from its clients",
@@ -60,8 +62,7 @@ export function guaranteesOf(
     ...shared,
     'failover-loss': {
       ...(Number(lastValue(settings, 'min.insync.replicas') ?? 1) > 1 ? cutOff : lastInSyncFails(fencing)),
-      advice:
-        'A record is on a second broker when it is acknowledged only with `min.insync.replicas=2` and producers that use `acks=all`. Keep `unclean.leader.election.enable=false`. To test other producers, add --set acks=1.',
+      advice: `${asText(adviceOnReplication((name) => lastValue(settings, name)))} Producers must also use \`acks=all\`. To test others, add --set acks=1.`,
       settings: ['min.insync.replicas', 'unclean.leader.election.enable', 'default.replication.factor'],
     },
     duplicates: {
@@ -74,8 +75,7 @@ export function guaranteesOf(
       // Clients of a leader that is only cut off keep sending to it, so they would not show the failover.
       about: "the partition's leader is killed",
       scenario: appending(writesUnder([kill], seconds(11 + fencing)), { replicas }),
-      advice:
-        'A lower `broker.session.timeout.ms` detects the failure sooner, but also fails over after a short stall.',
+      advice: asText([adviceOnTimeout('broker.session.timeout.ms', sessionMs)]),
       settings: ['broker.session.timeout.ms'],
     },
   };

@@ -2,7 +2,8 @@
 import { counted } from '#harness/core/measure/format';
 import { milliseconds } from '#harness/core/model/define';
 import type { Instance, Plan, Remedy, Writes } from '#harness/databases/family';
-import { membersAmong, priceOfHaste, priceOfReplica, priceOfSync, remedyIf, tooFewVoters } from '../../parts/family.ts';
+import { adviceOnTimeout, membersAmong, priceOfReplica, remedyIf, tooFewVoters } from '../../parts/family.ts';
+import { adviceOnReplication, adviceOnSync } from '../advice.ts';
 import type { Facts } from './describe.ts';
 
 export function plan(cluster: readonly Instance<Facts>[], writes: Writes): Plan {
@@ -15,15 +16,13 @@ export function plan(cluster: readonly Instance<Facts>[], writes: Writes): Plan 
     ? setting('broker.session.timeout.ms', '9000')
     : setting('zookeeper.session.timeout.ms', '18000');
   const inSync = setting('min.insync.replicas', '1');
-  const flushing = setting('log.flush.interval.messages', 'unlimited');
   const isCombined = settings['process.roles']?.includes('controller') === true;
   const voters = isCombined ? settings['controller.quorum.voters']?.split(',').filter(Boolean).length || size : 0;
   const lacksVoters = size > 1 && isCombined && voters < 3;
-  const ofTimeout: Remedy = {
-    setting: timeout,
-    remedy: 'A lower value gives a silent broker up sooner.',
-    price: priceOfHaste,
-  };
+  const ofAcks = remedyIf(writes.acks === '1', {
+    remedy: 'No setting of the server prevents this. Have the application write with `acks=all`.',
+    price: priceOfReplica,
+  });
   const ofFactor: Remedy = {
     ...(writes.replicas === undefined && { setting: setting('default.replication.factor', '1') }),
     remedy:
@@ -35,7 +34,8 @@ export function plan(cluster: readonly Instance<Facts>[], writes: Writes): Plan 
     remedy: 'Each write needs all replicas. Give the topic one more than this.',
   };
   const needsAll = writes.acks !== '1' && replicas > 1 && Number(inSync.value) >= replicas;
-  const waiting = size === 1 ? [] : [lacksVoters ? tooFewVoters : needsAll ? ofSpare : ofTimeout];
+  const waiting =
+    size === 1 ? [] : [lacksVoters ? tooFewVoters : needsAll ? ofSpare : adviceOnTimeout(timeout.name, timeout.value)];
   return {
     topology: size === 1 ? 'one broker' : `${size} brokers`,
     leaderName: 'leader',
@@ -48,34 +48,11 @@ export function plan(cluster: readonly Instance<Facts>[], writes: Writes): Plan 
     usesStore: !settings['process.roles'],
     writing: `with \`acks=${writes.acks ?? 'all'}\`, to a topic with ${counted(replicas, 'replica')}`,
     advice: {
-      power: remedyIf(settings['flush.messages'] !== '1', {
-        setting: { ...flushing, value: Number.isSafeInteger(Number(flushing.value)) ? flushing.value : 'unlimited' },
-        remedy: 'Kafka relies on replicas that do not lose power together. If yours may, set it to `1`.',
-        price: priceOfSync,
-      }),
-      replication:
-        replicas === 1 ? [] : adviceOnReplication(writes, inSync, setting('unclean.leader.election.enable', 'false')),
+      // The topic's own setting counts.
+      power: adviceOnSync(settings['flush.messages'] ?? settings['log.flush.interval.messages']),
+      replication: replicas === 1 ? [] : [...ofAcks, ...adviceOnReplication((name) => settings[name])],
       detection: size > 1 && replicas === 1 ? [ofFactor] : waiting,
       follower: waiting,
     },
   };
 }
-
-type Setting = NonNullable<Remedy['setting']>;
-
-const adviceOnReplication = (writes: Writes, inSync: Setting, unclean: Setting): Remedy[] => [
-  ...remedyIf(writes.acks === '1', {
-    remedy: 'No setting of the server prevents this. Have the application write with `acks=all`.',
-    price: priceOfReplica,
-  }),
-  ...remedyIf(inSync.value === '1', {
-    setting: inSync,
-    remedy: 'Set it to `2`, or a leader may acknowledge what only it has.',
-    price: 'Writes then stop while fewer than two replicas are in sync.',
-  }),
-  ...remedyIf(unclean.value === 'true', {
-    setting: unclean,
-    remedy: 'Set it to `false`.',
-    price: 'A partition then waits until a replica that was in sync is back.',
-  }),
-];

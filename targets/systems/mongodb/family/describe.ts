@@ -9,7 +9,8 @@ import {
   LoginRefused,
 } from '#harness/databases/family';
 import { gapOfCount, gapOfLeaders, using } from '../../parts/family.ts';
-import { close, numbersOf, open } from './session.ts';
+import { close, open } from '../connection.ts';
+import { numbersOf } from './session.ts';
 
 export interface Facts {
   /** The members that its set shows to clients, with the arbiters. 0 if it is in none. */

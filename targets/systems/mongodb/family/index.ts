@@ -3,6 +3,7 @@ import type { Family } from '#harness/databases/family';
 import { greet } from '#harness/databases/wire';
 import { library } from '#harness/service/library';
 import { foldersOpenIn, oneOf } from '../../parts/family.ts';
+import { driver } from '../connection.ts';
 import { describe, type Facts, findGap } from './describe.ts';
 import { plan } from './plan.ts';
 import { connect } from './session.ts';
@@ -19,7 +20,7 @@ export const mongodb: Family<Facts> = {
       answers: async (port) => (await greet(port, handshake())).includes('maxWireVersion'),
     },
   },
-  drivers: ['mongodb'],
+  drivers: [driver],
   usualUsers: [''],
   writeOptions: {
     w: { accepts: /^(majority|[1-9])$/, expected: 'majority, or a number from 1 to 9' },

@@ -2,8 +2,8 @@
 import { milliseconds } from '#harness/core/model/define';
 import type { Instance, Plan, Remedy, Writes } from '#harness/databases/family';
 import {
+  adviceOnTimeout,
   membersAmong,
-  priceOfHaste,
   priceOfReplica,
   priceOfSync,
   remedyIf,
@@ -58,13 +58,7 @@ export function plan(cluster: readonly Instance<Facts>[], writes: Writes): Plan 
       ),
       replication: remedyIf(members.length > 1 && w !== 'majority', ofConcern(priceOfReplica)),
       detection: failsOver
-        ? [
-            {
-              setting: { name: 'electionTimeoutMillis', value: String(electionTimeoutMs) },
-              remedy: 'A lower value starts the election sooner.',
-              price: priceOfHaste,
-            },
-          ]
+        ? [adviceOnTimeout('electionTimeoutMillis', String(electionTimeoutMs))]
         : remedyIf(members.length > 1, tooFewVoters),
       follower: remedyIf(members.length === 2, {
         remedy: 'No setting prevents this: a majority needs both servers with data. Run three.',

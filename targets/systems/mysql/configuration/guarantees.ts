@@ -1,7 +1,9 @@
 /** The probes of a MySQL configuration, and the settings that decide their results. */
 import type { ConfigSetting, Deployment, Probe } from '#harness/core/model/configuration';
 import { milliseconds, seconds } from '#harness/core/model/define';
+import { asText } from '../../parts/family.ts';
 import { powerLoss, readsAtIsolatedNode, writesUnder } from '../../parts/probes.ts';
+import { adviceOnReplicas, adviceOnSync } from '../advice.ts';
 import { detachReplicas } from './failover.ts';
 import { isSemisynchronous, optionFor, semisyncEnabled } from './syntax.ts';
 
@@ -13,11 +15,11 @@ const maxTimeoutMs = 30_000;
 /** @param settings those of the primary */
 export function guaranteesOf(settings: readonly ConfigSetting[], replicas: number): Deployment['guarantees'] {
   const spelled = (...variables: readonly RegExp[]) => variables.flatMap((one) => optionFor(settings, one)?.name ?? []);
+  const valuesOf = (name: string): string[] => [optionFor(settings, new RegExp(`^${name}$`))?.value ?? []].flat();
   const power: Probe = {
     about: `${replicas === 0 ? 'the server loses' : 'all servers lose'} power`,
     scenario: powerLoss(),
-    advice:
-      'A commit is on disk before it is acknowledged only with both `innodb_flush_log_at_trx_commit = 1` and `sync_binlog = 1`.',
+    advice: asText(Object.values(adviceOnSync(valuesOf)).flat()),
     settings: spelled(/^innodb_flush_log_at_trx_commit$/, /^sync_binlog$/),
   };
   const shared = {
@@ -38,6 +40,10 @@ export function guaranteesOf(settings: readonly ConfigSetting[], replicas: numbe
     };
   }
   const timeoutMs = isSemisynchronous(settings) ? Number(optionFor(settings, semisyncTimeout)?.value ?? 10_000) : 0;
+  const ofReplicas = adviceOnReplicas(
+    { name: 'rpl_semi_sync_source_enabled', value: isSemisynchronous(settings) ? 'ON' : 'OFF' },
+    { name: 'rpl_semi_sync_source_timeout', value: String(timeoutMs) },
+  );
   const cutSeconds = 4 + (timeoutMs <= maxTimeoutMs ? Math.ceil(timeoutMs / 1000) : 0);
   // The cut outlasts the load, so that no client writes to the old primary after it has rejoined.
   const cut = { nemesis: detachReplicas.name, first: seconds(3), lasts: seconds(cutSeconds) + milliseconds(500) };
@@ -46,8 +52,7 @@ export function guaranteesOf(settings: readonly ConfigSetting[], replicas: numbe
     'failover-loss': {
       about: `the primary is cut off from its replicas for ${cutSeconds} s but not from its clients, and is then given up`,
       scenario: { ...writesUnder([cut], seconds(3 + cutSeconds), seconds(5)), settings: { readsAtReplicas: true } },
-      advice:
-        'A commit waits for a replica only with semisynchronous replication (`rpl_semi_sync_source_enabled`), and only until `rpl_semi_sync_source_timeout` has passed.',
+      advice: asText(ofReplicas.replication),
       settings: spelled(semisyncEnabled, semisyncTimeout),
     },
     'stale-reads': {

@@ -1,51 +1,24 @@
 /** How a deployment of MySQL or MariaDB behaves, and which settings govern that. */
 import { seconds } from '#harness/core/model/define';
 import type { Instance, Plan, Remedy } from '#harness/databases/family';
-import {
-  priceOfHaste,
-  priceOfReplica,
-  priceOfSync,
-  remedyIf,
-  tooFewVoters,
-  votingAmong,
-  withReplicas,
-} from '../../parts/family.ts';
+import { adviceOnTimeout, remedyIf, tooFewVoters, votingAmong, withReplicas } from '../../parts/family.ts';
+import { adviceOnReplicas, adviceOnSync } from '../advice.ts';
 import { type Facts, semiSyncName } from './describe.ts';
 
 type Server = Instance<Facts>;
 type Replication = Omit<Plan, 'hasCopies' | 'writing'>;
 
-const flushing = 'innodb_flush_log_at_trx_commit';
-
 export function plan(members: readonly Server[]): Plan {
   const primary = members.find(({ takesWrites }) => takesWrites) as Server;
   const { advice, ...replication } = kinds[primary.facts.replication](primary, members);
-  const unless = (name: string, isSafe: (value: string) => boolean, remedy: string): Remedy[] =>
-    members
-      .flatMap(({ facts }) => facts.values[name] ?? [])
-      .filter((value) => !isSafe(value))
-      .slice(0, 1)
-      .map((value) => ({ setting: { name, value }, remedy, price: priceOfSync }));
+  const { crash, power, binaryLog } = adviceOnSync((name) => members.flatMap(({ facts }) => facts.values[name] ?? []));
   const hasReplicas = members.length > 1 && primary.facts.replication !== 'galera';
   return {
     ...(primary.product.startsWith('MariaDB') && { name: 'mariadb' }),
     ...replication,
     hasCopies: members.length > 1,
     writing: 'one row in each transaction',
-    advice: {
-      ...advice,
-      crash: unless(flushing, (value) => value !== '0', 'Set it to `1`.'),
-      power: [
-        ...unless(flushing, (value) => value !== '2', 'Set it to `1`.'),
-        ...(hasReplicas
-          ? unless(
-              'sync_binlog',
-              (value) => value === '1',
-              'Set it to `1`, or the log that replicas read may lack commits.',
-            )
-          : []),
-      ],
-    },
+    advice: { ...advice, crash, power: hasReplicas ? [...power, ...binaryLog] : power },
   };
 }
 
@@ -67,39 +40,18 @@ function withSource({ facts: { values } }: Server, members: readonly Server[]): 
     const name = semiSyncName(values, what);
     return { name, value: values[name] ?? otherwise };
   };
-  const [enabled, timeout] = [settingOf('enabled', 'OFF'), settingOf('timeout', '10000')];
-  const isOn = enabled.value === 'ON';
-  const price = `${priceOfReplica} Without one, writes stop.`;
   return {
     ...shape,
     failover: 'manual',
     detectsWithin: seconds(1),
     advice: {
-      replication: isOn
-        ? [
-            {
-              setting: timeout,
-              remedy: 'After this many milliseconds without a replica, the primary commits alone. Raise it to hours.',
-              price,
-            },
-          ]
-        : [
-            {
-              setting: enabled,
-              remedy: `Turn semi-synchronous replication on, also at the replicas, and raise \`${timeout.name}\` to hours.`,
-              price,
-            },
-          ],
+      ...adviceOnReplicas(settingOf('enabled', 'OFF'), settingOf('timeout', '10000')),
       detection: [
         {
           remedy:
             'No setting prevents this, because nothing promotes a replica. Galera and Group Replication need no operator.',
         },
       ],
-      follower: remedyIf(isOn, {
-        setting: timeout,
-        remedy: 'Commits wait this many milliseconds for a replica. Add one to spare.',
-      }),
     },
   };
 }
@@ -141,17 +93,12 @@ function withGroup({ facts: { values } }: Server, members: readonly Server[]): R
   // It begins after 5 s without a message.
   const { leaderName: _, ...voting } = votingAmong(members, seconds(5 + Number(value)));
   const isSinglePrimary = values.group_replication_single_primary_mode !== 'OFF';
-  const ofTimeout: Remedy = {
-    setting: { name, value },
-    remedy: 'A lower value expels a silent member sooner.',
-    price: priceOfHaste,
-  };
   return {
     ...voting,
     topology: `a replication group of ${members.length}`,
     ...(isSinglePrimary && { leaderName: 'primary', writesAnywhere: false }),
     advice: {
-      detection: [members.length === 2 ? tooFewVoters : ofTimeout],
+      detection: [members.length === 2 ? tooFewVoters : adviceOnTimeout(name, value)],
       follower: remedyIf(members.length === 2, tooFewVoters),
       coldStart: [
         {

@@ -1,7 +1,9 @@
 /** The probes of a PostgreSQL configuration, and the settings that decide their results. */
 import type { ConfigSetting, Deployment, Probe } from '#harness/core/model/configuration';
 import { seconds } from '#harness/core/model/define';
+import { asText } from '../../parts/family.ts';
 import { powerLoss, readsAtIsolatedNode, writesUnder } from '../../parts/probes.ts';
+import { adviceOnCommits, adviceOnStandbys, adviceOnSync } from '../advice.ts';
 import { failover } from '../failover.ts';
 import { isOff, synchronousStandbys, valueIn } from './syntax.ts';
 
@@ -10,12 +12,13 @@ export function guaranteesOf(settings: readonly ConfigSetting[], standbys: numbe
   const tornPages = isOff(settings, 'full_page_writes')
     ? ' (torn pages, the risk of `full_page_writes = off`, are not tested)'
     : '';
+  const ofCommits = adviceOnCommits(
+    isOff(settings, 'synchronous_commit') ? 'off' : (valueIn(settings, 'synchronous_commit') ?? 'on'),
+  );
   const power: Probe = {
     about: `${standbys === 0 ? 'the server loses' : 'all servers lose'} power${tornPages}`,
     scenario: powerLoss(),
-    advice: isOff(settings, 'fsync')
-      ? 'Set `fsync = on`. Without it, a power loss can also corrupt the database.'
-      : 'With `synchronous_commit = off`, a commit is acknowledged before its WAL is on disk. Any other value waits for the disk.',
+    advice: asText([...adviceOnSync((name) => isOff(settings, name)), ...ofCommits.crash]),
     settings: ['fsync', 'synchronous_commit'],
   };
   const shared = {
@@ -45,8 +48,10 @@ export function guaranteesOf(settings: readonly ConfigSetting[], standbys: numbe
       about:
         'the primary is cut off from its standbys but not from its clients, and the most advanced standby is promoted',
       scenario: writesUnder([promotion], seconds(14), seconds(2)),
-      advice:
-        'A commit waits for a standby only if `synchronous_standby_names` names one and `synchronous_commit` is `on`, `remote_write` or `remote_apply`.',
+      advice: asText([
+        ...adviceOnStandbys(valueIn(settings, 'synchronous_standby_names') ?? '').replication,
+        ...ofCommits.replication,
+      ]),
       settings: replication,
     },
     'stale-reads': isOff(settings, 'hot_standby')

@@ -1,7 +1,8 @@
 /** How a deployment of PostgreSQL behaves, and which settings govern that. */
 import { seconds } from '#harness/core/model/define';
 import type { Instance, Plan, Remedy, Writes } from '#harness/databases/family';
-import { membersAmong, priceOfHaste, priceOfReplica, priceOfSync, remedyIf, withReplicas } from '../../parts/family.ts';
+import { membersAmong, priceOfHaste, priceOfReplica, remedyIf, withReplicas } from '../../parts/family.ts';
+import { adviceOnCommits, adviceOnStandbys, adviceOnSync } from '../advice.ts';
 import { type Facts, isOn } from './describe.ts';
 
 type Settings = Facts['settings'];
@@ -11,10 +12,7 @@ export function plan(cluster: readonly Instance<Facts>[], writes: Writes): Plan 
   const { settings } = (members.find(({ takesWrites }) => takesWrites) as Instance<Facts>).facts;
   const patroni = cluster.find(({ kind }) => kind === 'status');
   const level = writes.synchronous_commit ?? settings.synchronous_commit ?? 'on';
-  const ofLevel: Remedy = {
-    ...(writes.synchronous_commit === undefined && { setting: { name: 'synchronous_commit', value: level } }),
-    remedy: writes.synchronous_commit === undefined ? 'Set it to `on`.' : 'Commit with `synchronous_commit=on`.',
-  };
+  const ofCommits = adviceOnCommits(level, writes.synchronous_commit !== undefined);
   const isOff = (name: string): boolean => members.some(({ facts }) => facts.settings[name] === 'off');
   const { advice, ...failover } = patroni
     ? underPatroni(patroni, members.length)
@@ -28,17 +26,9 @@ export function plan(cluster: readonly Instance<Facts>[], writes: Writes): Plan 
     writing: `one row in each transaction, with \`synchronous_commit=${level}\``,
     advice: {
       ...advice,
-      crash: remedyIf(level === 'off', { ...ofLevel, price: priceOfSync }),
-      power: ['fsync', 'full_page_writes']
-        .filter(isOff)
-        .map((name) => ({ setting: { name, value: 'off' }, remedy: 'Set it to `on`.', price: priceOfSync })),
-      replication:
-        members.length === 1
-          ? []
-          : [
-              ...(advice.replication ?? []),
-              ...remedyIf(['off', 'local'].includes(level), { ...ofLevel, price: priceOfReplica }),
-            ],
+      crash: ofCommits.crash,
+      power: adviceOnSync(isOff),
+      replication: members.length === 1 ? [] : [...(advice.replication ?? []), ...ofCommits.replication],
     },
   };
 }
@@ -46,27 +36,16 @@ export function plan(cluster: readonly Instance<Facts>[], writes: Writes): Plan 
 type Failover = Pick<Plan, 'name' | 'topology' | 'failover' | 'detectsWithin' | 'usesStore' | 'advice'>;
 
 function withStandbys(settings: Settings, size: number): Failover {
-  const name = 'synchronous_standby_names';
-  const value = settings[name] ?? '';
-  const setting = { name, value, spellings: ['num_synchronous_replicas'] };
   if (size === 1) return { topology: withReplicas(0), failover: 'none', detectsWithin: seconds(1), advice: {} };
   return {
     topology: withReplicas(size - 1),
     failover: 'manual',
     detectsWithin: seconds(1),
     advice: {
-      replication: remedyIf(value === '', {
-        setting,
-        remedy: 'Set it to `ANY 1 (*)`.',
-        price: `${priceOfReplica} Without one, writes stop.`,
-      }),
+      ...adviceOnStandbys(settings.synchronous_standby_names ?? ''),
       detection: [
         { remedy: 'No setting prevents this, because nothing promotes a standby. A manager such as Patroni does.' },
       ],
-      follower: remedyIf(value !== '', {
-        setting,
-        remedy: 'Commits wait for this standby. Have one to spare, with `ANY 1 (*)`.',
-      }),
     },
   };
 }

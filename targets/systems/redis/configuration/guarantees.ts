@@ -2,7 +2,9 @@
 import type { ConfigSetting, Deployment, Probe } from '#harness/core/model/configuration';
 import { milliseconds, seconds } from '#harness/core/model/define';
 import type { JsonObject } from '#harness/core/model/types';
+import { adviceOnTimeout, asText } from '../../parts/family.ts';
 import { powerLoss, readsAtIsolatedNode, writesUnder } from '../../parts/probes.ts';
+import { adviceOnLog, adviceOnReplication, adviceOnSync } from '../advice.ts';
 import type { Kind } from '../server.ts';
 import { isOn, valueIn, wordsOf } from './syntax.ts';
 
@@ -17,9 +19,10 @@ export function guaranteesOf(kind: Kind, settings: readonly ConfigSetting[]): De
     about: `${kind === 'server' ? 'the server loses' : 'all servers lose'} power${rewrites}`,
     // Replicas must have discarded their own data for the primary's before it is read.
     scenario: powerLoss(seconds(kind === 'server' ? 1 : 8)),
-    advice: isOn(settings, 'appendonly')
-      ? 'Only `appendfsync always` syncs each write before it is acknowledged. It makes writes slower.'
-      : 'Without `appendonly yes`, the writes since the last snapshot are only in memory. Set it, with `appendfsync always`.',
+    advice: asText([
+      ...adviceOnLog(isOn(settings, 'appendonly')),
+      ...adviceOnSync(valueIn(settings, 'appendfsync')?.toLowerCase() ?? 'everysec'),
+    ]),
     settings: ['appendonly', 'appendfsync', ...(isOn(settings, 'appendonly') ? [] : ['save'])],
   };
   const shared = { 'power-loss': power, duplicates: { notApplicable: 'Redis never repeats a command by itself' } };
@@ -63,21 +66,17 @@ function failoverProbes(kind: Kind, settings: readonly ConfigSetting[]) {
     // Sentinels look for a former primary every 10 s. Until then it still has the writes that it will discard.
     return writesUnder([fault], lasts + seconds(7), seconds(kind === 'cluster' ? 8 : 20));
   };
-  const isBounded = Number(valueIn(settings, 'min-replicas-to-write') ?? 0) > 0;
-  const limit = isBounded
-    ? 'A lower `min-replicas-max-lag` shortens the window'
-    : '`min-replicas-to-write 1` with a low `min-replicas-max-lag` limits the loss';
   return {
     'failover-loss': {
       about: 'a primary is cut off from the other servers but not from its clients',
       scenario: failing('partition', { shape: 'isolate-primary' }),
-      advice: `No setting prevents this, because Redis replicates asynchronously. ${limit}. To test clients that confirm each write with WAIT, add --set waitsForReplicas=true.`,
+      advice: asText(adviceOnReplication((one) => valueIn(settings, one), '--set waitsForReplicas=true')),
       settings: ['min-replicas-to-write', 'min-replicas-max-lag', name],
     },
     recovery: {
       about: 'a primary is killed',
       scenario: failing('kill', { target: 'primary' }),
-      advice: `A lower \`${name}\` detects the failure sooner, but also fails over after a short stall.`,
+      advice: asText([adviceOnTimeout(name, String(timeoutMs))]),
       settings: [name],
     },
   };

@@ -2,7 +2,8 @@
 import { counted } from '#harness/core/measure/format';
 import { milliseconds, seconds } from '#harness/core/model/define';
 import type { Instance, Plan, Remedy, Writes } from '#harness/databases/family';
-import { membersAmong, priceOfHaste, priceOfReplica, priceOfSync, remedyIf, withReplicas } from '../../parts/family.ts';
+import { adviceOnTimeout, membersAmong, remedyIf, withReplicas } from '../../parts/family.ts';
+import { adviceOnLog, adviceOnReplication, adviceOnSync } from '../advice.ts';
 import type { Facts } from './describe.ts';
 
 type Server = Instance<Facts>;
@@ -24,17 +25,9 @@ export function plan(cluster: readonly Server[], writes: Writes): Plan {
     hasCopies: members.length > 1,
     writing: writes.wait === undefined ? 'with `SADD`, without `WAIT`' : `with \`SADD\` and \`WAIT ${writes.wait}\``,
     advice: {
-      crash: remedyIf(
-        members.some(({ facts }) => facts.info.aof_enabled === '0'),
-        {
-          setting: { name: 'appendonly', value: 'no', spellings: ['aof_enabled'] },
-          remedy:
-            'Set it to `yes` on each server. Without it, a server starts from its last snapshot, and its replicas follow.',
-          price: 'Each write then goes to a file too, which is rewritten from time to time.',
-        },
-      ),
-      power: adviceOnSync(members),
-      replication: members.length > 1 ? adviceOnReplication(primary, writes) : [],
+      crash: adviceOnLog(members.every(({ facts }) => facts.info.aof_enabled !== '0')),
+      power: members.flatMap(({ facts }) => adviceOnSync(facts.settings.appendfsync ?? 'always')).slice(0, 1),
+      replication: members.length > 1 ? adviceOnLag(primary, writes) : [],
       detection,
       promotion: adviceOnPromotion(members),
       follower: remedyIf(needed >= members.length - 1, {
@@ -48,9 +41,7 @@ export function plan(cluster: readonly Server[], writes: Writes): Plan {
 function failoverOf(primary: Server, members: readonly Server[], sentinel: Server | undefined): Failover {
   const timeout = (name: string, value = '15000'): Pick<Failover, 'detectsWithin' | 'detection'> => ({
     detectsWithin: milliseconds(Number(value)),
-    detection: [
-      { setting: { name, value }, remedy: 'A lower value finds a lost primary sooner.', price: priceOfHaste },
-    ],
+    detection: [adviceOnTimeout(name, value)],
   });
   const { info, settings } = primary.facts;
   if (info.cluster_enabled === '1') {
@@ -81,37 +72,10 @@ function failoverOf(primary: Server, members: readonly Server[], sentinel: Serve
   };
 }
 
-function adviceOnSync(members: readonly Server[]): Remedy[] {
-  const value = members
-    .map(({ facts }) => facts.settings.appendfsync)
-    .find((one) => one !== undefined && one !== 'always');
-  return value === undefined
-    ? []
-    : [{ setting: { name: 'appendfsync', value }, remedy: 'Set it to `always`.', price: priceOfSync }];
-}
-
-function adviceOnReplication({ facts: { settings } }: Server, writes: Writes): Remedy[] {
-  const asynchronous = 'No setting prevents this, because a primary does not wait for its replicas.';
-  const wait: Remedy = {
-    remedy: 'An application that confirms each write with `WAIT` loses far fewer. To test that, add `--writes wait=1`.',
-    price: priceOfReplica,
-  };
-  if (writes.wait !== undefined)
-    return [{ remedy: 'No setting prevents this: a replica that lacks a write can be promoted.' }];
-  const isBounded = Number(settings['min-replicas-to-write'] ?? 0) > 0;
-  const bound: Remedy = isBounded
-    ? {
-        setting: { name: 'min-replicas-max-lag', value: settings['min-replicas-max-lag'] ?? '10' },
-        remedy: `${asynchronous} A lower value bounds the loss to fewer seconds.`,
-        price: 'A shorter stall of the replicas then stops all writes.',
-      }
-    : {
-        setting: { name: 'min-replicas-to-write', value: '0' },
-        remedy: `${asynchronous} With \`1\`, and \`min-replicas-max-lag 3\`, it loses those of about 4 s.`,
-        price: 'A primary without a replica then refuses writes.',
-      };
-  return [bound, wait];
-}
+const adviceOnLag = ({ facts: { settings } }: Server, { wait }: Writes): Remedy[] =>
+  wait === undefined
+    ? adviceOnReplication((name) => settings[name], '--writes wait=1')
+    : [{ remedy: 'No setting prevents this: a replica that lacks a write can be promoted.' }];
 
 /** Sentinel has a promoted replica rewrite its file. A flag outlives that. */
 function adviceOnPromotion(members: readonly Server[]): Remedy[] {

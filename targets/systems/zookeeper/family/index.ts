@@ -23,7 +23,7 @@ import {
   valueInFiles,
   votingAmong,
 } from '../../parts/family.ts';
-import { openSession } from '../session.ts';
+import { openSession } from '../connection.ts';
 
 interface Facts {
   /** `leader`, `follower`, `observer` or `standalone`. */

@@ -7,7 +7,7 @@ import type { NodeId } from '#harness/core/model/types';
 import { recreationNote } from '#harness/core/search/round';
 import { serversOf } from '../options.ts';
 import { announce } from '../situations.ts';
-import { type DatabaseScenario, type Stage, whileWriting } from './stage.ts';
+import { awaitWrite, type DatabaseScenario, type Stage, whileWriting } from './stage.ts';
 
 /** A server may not be ready before a later one has started, and then Compose would not wait for it either. */
 const longestWaitForWave = seconds(30);
@@ -41,20 +41,28 @@ export const powerLoss: DatabaseScenario = {
   nemeses: ['power', 'kill'],
   settings: containerUses.disks,
   duration: ({ detectsWithin }) => detectsWithin + seconds(20),
-  steps: (stage) =>
-    whileWriting(stage, async () => {
-      const { database, inject } = stage;
-      const servers = serversOf(database);
-      // As on containers. A torn record tests the server, and the search does that.
-      const untorn = stage.cluster.simulatesPrograms ? { tears: 'no' } : {};
-      const cut = (target: NodeId): Promise<InjectedFault> =>
-        database.withDisks.includes(target) ? inject('power', { target, ...untorn }) : inject('kill', { target });
-      announce(stage, 'power-loss');
-      const faults = await Promise.all(servers.map(async (node) => [node, await cut(node)] as const));
-      await startInOrder(stage, new Map(faults));
-      return `${servers.join(', ')} lost power while clients wrote`;
-    }),
+  async steps(stage) {
+    const { database } = stage;
+    const isCheapToRepeat = await whileWriting(stage, async () => {
+      await cutPower(stage);
+      return database.members.length === 1 && awaitWrite(stage, seconds(5));
+    });
+    // A server that syncs once a second may just have done so.
+    if (isCheapToRepeat) await whileWriting(stage, () => cutPower(stage));
+    return `${serversOf(database).join(', ')} lost power${isCheapToRepeat ? ' twice' : ''} while clients wrote`;
+  },
 };
+
+async function cutPower(stage: Stage): Promise<void> {
+  const { database, inject } = stage;
+  // As on containers. A torn record tests the server, and the search does that.
+  const untorn = stage.cluster.simulatesPrograms ? { tears: 'no' } : {};
+  const cut = (target: NodeId): Promise<InjectedFault> =>
+    database.withDisks.includes(target) ? inject('power', { target, ...untorn }) : inject('kill', { target });
+  announce(stage, 'power-loss');
+  const faults = await Promise.all(serversOf(database).map(async (node) => [node, await cut(node)] as const));
+  await startInOrder(stage, new Map(faults));
+}
 
 export const recreate: DatabaseScenario = {
   name: 'recreate',
