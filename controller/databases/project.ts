@@ -12,7 +12,6 @@ import { registryUrl } from '../build-registry.ts';
 import type { Context } from '../context.ts';
 import type { Project } from '../lookup.ts';
 import type { ResolvedSettings } from '../options/options.ts';
-import { containersOnImage } from '../running/against.ts';
 import { openClusters } from '../running/clusters.ts';
 import { acceptedBy, credentialsOf, flagsOf, refuseInvalid, refuseUnused, writesFor } from './given.ts';
 import { overviewOf, untestedIn } from './overview.ts';
@@ -45,7 +44,13 @@ export async function projectWithDatabases(
   const accepted = acceptedBy(found, settings);
   context.stderr.write(overviewOf(found, accepted));
   if (isSimulated) refuseTls(found);
-  const databases: Databases = { source, survey: found, accepted, isSearched: settings.search !== undefined };
+  const databases: Databases = {
+    source,
+    images: settings.image,
+    survey: found,
+    accepted,
+    isSearched: settings.search !== undefined,
+  };
   const url = new URL(registryUrl(project.configFile, false));
   // The data has passwords, so the URL only names it.
   url.searchParams.set('databases', 'databases');
@@ -68,8 +73,7 @@ async function surveyOf(
 ): Promise<Survey> {
   const { folder, signal, stderr } = context;
   const log = (text: string): void => stderr.write(`${text}\n`);
-  const written = await stackOf(source);
-  const stack = { ...written, containers: containersOnImage(written.containers, settings.image) };
+  const stack = await stackOf(source, settings.image);
   const usual = 'system' in source ? searchedSystems[source.system]?.writes : undefined;
   const credentials = credentialsOf(context, settings);
   const clusters = await openClusters(project, false, log, settings);

@@ -18,6 +18,8 @@ import { type Source, stackOf } from './source.ts';
 
 export interface Databases {
   readonly source: Source;
+  /** The value of `--image`. */
+  readonly images: string | undefined;
   readonly survey: Survey;
   /** By database. */
   readonly accepted: Readonly<Record<string, Accepted>>;
@@ -32,7 +34,7 @@ const withoutEffectOnData = [
 ];
 
 export async function targetsOf(databases: Databases): Promise<Target[]> {
-  const stack = await stackOf(databases.source);
+  const stack = await stackOf(databases.source, databases.images);
   return databases.survey.databases.map((found) => targetOf(found, stack, databases));
 }
 

@@ -29,13 +29,16 @@ export function testSubject(
   const kind = kindOfPattern(pattern);
   const scopes: Scope[] = [kind];
   if (isSimulatedService(selected, world)) scopes.push('simulated-service');
-  if (pattern.contract?.mechanism === 'database') scopes.push('database');
+  const isDatabase = pattern.contract?.mechanism === 'database';
+  if (isDatabase) scopes.push('database');
   if (kind === 'points' && !runsSuite(pattern)) scopes.push('written-points');
   if (nodes !== undefined && !canHaveNodes(selected, nodes)) scopes.push('named-nodes');
   if (variant === 'buggy' && !pattern.flaws?.length) scopes.push('no-buggy-variant');
-  if (!pattern.controls?.some(isOpenEnded)) return { name: pattern.id, scopes };
+  // The target of a database is made with those images.
+  const own: SettingName[] = isDatabase ? ['image'] : [];
+  if (!pattern.controls?.some(isOpenEnded)) return { name: pattern.id, scopes, alsoTakes: own };
   const playsRounds = world === 'sim' && pattern.controls.some(({ scenario }) => scenario.steps?.hasEpisodes);
-  const alsoTakes: SettingName[] = playsRounds ? ['duration', 'shrinkFor'] : ['duration'];
+  const alsoTakes: SettingName[] = [...own, 'duration', ...(playsRounds ? (['shrinkFor'] as const) : [])];
   if (search === undefined) return { name: pattern.id, scopes, alsoTakes };
   return {
     name: pattern.id,

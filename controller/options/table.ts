@@ -251,7 +251,7 @@ const containers = inGroup('Containers', {
   image: optional({
     flags: '--image <image>',
     about:
-      'Run a service from another image, such as api=shop:rc1, or build a version of a system, such as etcd@3.5.2. Without `api=`, replace that repository. May be repeated. Containers only',
+      'Run a service from another image, such as api=shop:rc1, or build a version of a system, such as etcd@3.5.2. Without `api=`, replace that repository. May be repeated. The simulator takes it only for a database',
     read: read.images,
     repeats: true,
     data: true,

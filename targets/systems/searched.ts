@@ -3,21 +3,23 @@
 export interface Searched {
   /** Default: those of its patterns. */
   readonly nodes?: number;
+  /** It exits by design if it reaches no peers in its start, and relies on being started again. Default: false. */
+  readonly restarts?: boolean;
   /** The defaults of `--writes`. */
   readonly writes?: Readonly<Record<string, string>>;
 }
 
 export const searchedSystems: Readonly<Record<string, Searched>> = {
   postgres: {},
-  patroni: {},
+  patroni: { restarts: true },
   mysql: {},
   mariadb: {},
   galera: {},
   redis: { nodes: 3 },
   mongodb: {},
-  kafka: {},
+  kafka: { restarts: true },
   nats: {},
-  rabbitmq: { writes: { queue: 'quorum' } },
+  rabbitmq: { restarts: true, writes: { queue: 'quorum' } },
   etcd: {},
   zookeeper: {},
   consul: {},

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { folderOf, runStack, type Stack, safe, stacks } from './stacks.ts';
+import { run } from '../testing/program.ts';
+import { folderOf, runStack, type Stack, safe, stacks, topologies } from './stacks.ts';
 
 const timeout = 20 * 60_000;
 
@@ -22,4 +23,9 @@ describe.each(Object.keys(stacks) as (keyof typeof stacks)[])('%s', (family) => 
     const { code, out } = await runStack(await folderOf(family), safe);
     expect(code, out).toBe(0);
   });
+});
+
+test.each(Object.keys(topologies) as (keyof typeof topologies)[])('%s is found as it is', { timeout }, async (name) => {
+  const { code, err } = await run(['run', '--list'], await folderOf(name));
+  expect({ code, err }).toEqual({ code: 0, err: expect.stringContaining(topologies[name].says) });
 });

@@ -42,14 +42,28 @@ export const stacks = {
   consul: { images: ['consul:1.7.3'], fails: { 'consul1/restart': '-dev' } },
 } satisfies Record<string, Stack>;
 
+/** Further topologies, each with what the survey must say of it. */
+export const topologies = {
+  pgbouncer: { images: ['postgres:15', 'edoburu/pgbouncer:1.18.0'], says: 'enter at pooler' },
+  patroni: { images: ['patroni:3.1'], says: 'a primary and 1 replica under Patroni' },
+  galera: { images: ['mariadb:10.11'], says: 'a Galera cluster of 3' },
+  'group-replication': { images: ['mysql:9.6'], says: 'a replication group of 3' },
+  sentinel: { images: ['redis:7'], says: 'enter at sentinel1, sentinel2, sentinel3' },
+  'redis-cluster': { images: ['redis:7'], says: 'a cluster of 3 primaries and 3 replicas' },
+  'kafka-cluster': { images: ['apache/kafka:4.3.1'], says: 'Kafka, 3 brokers' },
+  'rabbitmq-cluster': { images: ['rabbitmq:4.2'], says: 'a cluster of 3' },
+} satisfies Record<string, Pick<Stack, 'images'> & { says: string }>;
+
+export type StackName = keyof typeof stacks | keyof typeof topologies;
+
 export const safe = ['--compose', 'compose.yaml', '--compose', 'safe.yaml'];
 
 /** A copy of the stack's folder, for one test. */
-export async function folderOf(family: keyof typeof stacks): Promise<string> {
-  await provideImages(stacks[family].images);
+export async function folderOf(name: StackName): Promise<string> {
+  await provideImages({ ...stacks, ...topologies }[name].images);
   const folder = mkdtempSync(join(tmpdir(), 'pitchpole-databases-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  cpSync(new URL(`./stacks/${family}`, import.meta.url), folder, { recursive: true });
+  cpSync(new URL(`./stacks/${name}`, import.meta.url), folder, { recursive: true });
   return folder;
 }
 
@@ -69,6 +83,8 @@ export async function runStack(folder: string, words: readonly string[] = []) {
     code,
     out,
     err,
+    /** The table of the first test. */
+    costs: findings[0]?.tests[0]?.costs?.rows ?? [],
     /** The settings that each failed test names. */
     settings: Object.fromEntries(settings),
     /** All that was printed or stored. */

@@ -16,6 +16,7 @@ import { system as etcd } from '../../targets/systems/etcd/cluster.ts';
 import { image as mariadb } from '../../targets/systems/mariadb/patterns.ts';
 import { nats } from '../../targets/systems/nats/patterns.ts';
 import { jdk } from '../../targets/systems/parts/jvm.ts';
+import { system as patroni } from '../../targets/systems/patroni/cluster.ts';
 import { system as postgres } from '../../targets/systems/postgres/cluster.ts';
 import { system as redis } from '../../targets/systems/redis/server.ts';
 import { zookeeper } from '../../targets/systems/zookeeper/patterns.ts';
@@ -69,6 +70,7 @@ const standIns = {
     },
   },
   'postgres:15': { recipe: postgres.image },
+  'patroni:3.1': { recipe: patroni.image },
   'redis:7': { recipe: redis.image },
   'mariadb:10.11': { recipe: mariadb },
   'mysql:9.6': { recipe: fromConda('mysql', 'mysql-server=9.6.0', 'mysql-client=9.6.0') },
@@ -82,6 +84,7 @@ const standIns = {
       jars: ['org.apache.kafka:kafka_2.13:4.3.1', 'org.apache.logging.log4j:log4j-slf4j-impl:2.25.5'],
     },
   },
+  'edoburu/pgbouncer:1.18.0': { recipe: { name: 'pgbouncer', packages: ['pgbouncer'] } },
   'zookeeper:3.8': { recipe: zookeeper.system?.image },
   'consul:1.7.3': { recipe: consul.image },
   'nats:2': { recipe: nats.system?.image },

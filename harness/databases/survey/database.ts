@@ -70,6 +70,8 @@ export function foundDatabase(stack: OpenStack, cluster: Planned, { store, entri
   const volume = members.flatMap((node) => adviceOnVolume(storage[node] as Storage, containerOf(stack, node), family));
   const layout: DatabaseLayout = {
     ...behavior,
+    // A store in the members' own containers needs its majority of them.
+    ...(store !== undefined && coordinators === undefined && { quorum: Math.max(plan.quorum, store.plan.quorum) }),
     ...defined({ coordinators }),
     members,
     gateways,

@@ -41,8 +41,8 @@ interface PortState {
 }
 
 const restMs = 4000;
-/** A joining node of Galera takes the first connection to this port for its copy of the data. */
-const stateTransferPort = 4444;
+/** A joining node of Galera takes the first connection to these ports for its copy of the data, and may crash. */
+const stateTransferPorts = [4444, 4568];
 
 /** Returns a function that takes the next look. */
 export function createLooks(stack: OpenStack, families: readonly Family[], given: Credentials): () => Promise<Look> {
@@ -60,7 +60,7 @@ export function createLooks(stack: OpenStack, families: readonly Family[], given
     const places = [...examinations].flatMap(([node, examination]) =>
       portsOf(examination).map((port) => ({ node, port })),
     );
-    const asked = places.filter(({ port }) => port !== stateTransferPort);
+    const asked = places.filter(({ port }) => !stateTransferPorts.includes(port));
     await Promise.all(asked.map((place) => update(stateOf(place), place, prober)));
     return {
       examinations,

@@ -79,8 +79,11 @@ function inOneDatabase(cluster: Cluster): Cluster {
 
 function storeOf(cluster: Planned, all: readonly Planned[], { examinations }: Settled): Planned | undefined {
   if (cluster.plan.usesStore !== true) return undefined;
-  const peers = nodesOf(cluster.servers).flatMap((node) => examinations.get(node)?.peers ?? []);
-  const isCalled = ({ node, port }: Entered): boolean => peers.some((peer) => peer.node === node && peer.port === port);
+  const own = nodesOf(cluster.servers);
+  const peers = own.flatMap((node) => examinations.get(node)?.peers ?? []);
+  // A connection within one container is not among its peers.
+  const isCalled = ({ node, port }: Entered): boolean =>
+    own.includes(node) || peers.some((peer) => peer.node === node && peer.port === port);
   return all.find((other) => other.family !== cluster.family && [...other.servers, ...other.proxies].some(isCalled));
 }
 

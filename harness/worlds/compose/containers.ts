@@ -70,7 +70,7 @@ export function deploymentOf(project: Project, options: DeploymentOptions): Depl
       if (ports.length > maxPorts) refuse(`\`services.${name}.ports\` with ${ports.length} ports (limit: ${maxPorts})`);
       const containerName = service.container_name ?? `${project.name}-${name}-${index + 1}`;
       const aliases = [name, containerName, service.hostname ?? name, ...aliasesOf(name, project)];
-      const notices = noticesOf(name, service, project, addresses.get(name));
+      const notices = noticesOf(name, service, project, addresses);
       const container: SystemContainer = {
         image: imageOf(name, service, project),
         ports,

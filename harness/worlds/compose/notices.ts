@@ -2,8 +2,13 @@
 import { fixedAddressesOf } from './fixed-addresses.ts';
 import { isUnset, type Project, type Service } from './schema.ts';
 
-/** @param kept the fixed address that it keeps */
-export function noticesOf(name: string, service: Service, project: Project, kept: string | undefined): string[] {
+/** @param kept the fixed addresses that the services keep */
+export function noticesOf(
+  name: string,
+  service: Service,
+  project: Project,
+  kept: ReadonlyMap<string, string>,
+): string[] {
   const volumes = (service.volumes ?? []).flatMap(({ type, source = '' }) => {
     const { external, driver = 'local', driver_opts } = (type === 'volume' && project.volumes?.[source]) || {};
     const keys = keysSetIn({ external, driver: driver !== 'local', driver_opts });
@@ -11,11 +16,11 @@ export function noticesOf(name: string, service: Service, project: Project, kept
   });
   const networks = Object.keys(service.networks ?? {}).flatMap((network) => {
     const { external, driver_opts, enable_ipv6, ipam } = project.networks?.[network] ?? {};
-    const keys = keysSetIn({ external, driver_opts, enable_ipv6, 'ipam.config': kept === undefined && ipam?.config });
+    const keys = keysSetIn({ external, driver_opts, enable_ipv6, 'ipam.config': kept.size === 0 && ipam?.config });
     return keys === '' ? [] : [`The network \`${network}\` (${keys}) is replaced by the run's own IPv4 network.`];
   });
   const addresses = fixedAddressesOf(service)
-    .filter(({ address }) => address !== kept)
+    .filter(({ address }) => address !== kept.get(name))
     .map(
       ({ key, address }) => `\`${name}\` does not get ${address} (\`${key}\`), so other services must use its name.`,
     );

@@ -7,7 +7,7 @@ import type { History, Invocation, Nanos, NodeId, Operation } from '#harness/cor
 import { maxOf } from '#harness/core/util/sorted';
 import { isOk, successesOf } from '../parts/history.ts';
 import { callsOf, hasSucceeded } from '../parts/hooks.ts';
-import type { Database } from './options.ts';
+import { type Database, serversOf } from './options.ts';
 import { claimsIn } from './rules/roles.ts';
 
 /** Ends a loop, and resolves when its last request has. */
@@ -18,7 +18,7 @@ export interface Clients {
   members(): readonly NodeId[];
   /** The members that last said that they lead, in the order in which they began to. */
   claimants(): readonly NodeId[];
-  /** The last of those. If there is none, the member that led before, or else the first. */
+  /** The last of those. If there is none, the member that led before, or else the first. A database without leaders has its founder. */
   leader(): NodeId;
   /** The nodes to which an application would now send its writes. */
   entries(): readonly NodeId[];
@@ -53,7 +53,9 @@ export function clientsOf(controls: StepControls, database: Database): Clients {
     return promoted === undefined ? database.members : [promoted];
   }
   const claimants = (): NodeId[] => [...claiming].filter((node) => members().includes(node));
-  const leader = (): NodeId => promotedIn(soFar()) ?? lastLeader;
+  // Among equals, the one that starts first is often set up in another way, to found the cluster.
+  const founder = serversOf(database).find((node) => database.members.includes(node)) as NodeId;
+  const leader = (): NodeId => promotedIn(soFar()) ?? (database.leaderName === undefined ? founder : lastLeader);
   function entries(): readonly NodeId[] {
     // An operator who promotes a replica also points the application at it.
     if (promotedIn(soFar()) !== undefined) return members();

@@ -26,7 +26,7 @@ export interface Words {
 export function wordsOf({ members, leaderName, coordinators }: DatabaseLayout): Words {
   const isSingle = members.length === 1;
   return {
-    leader: isSingle ? 'server' : (leaderName ?? 'member'),
+    leader: isSingle ? 'server' : (leaderName ?? 'first member'),
     follower: { primary: 'replica', leader: 'follower', none: 'member' }[leaderName ?? 'none'],
     all: (one, several, article = '') =>
       isSingle && coordinators === undefined ? `${article}server ${one}` : `all servers ${several}`,

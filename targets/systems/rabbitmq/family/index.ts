@@ -14,7 +14,7 @@ import {
 } from '#harness/databases/family';
 import { greet } from '#harness/databases/wire';
 import { foldersOpenIn, oneOf, priceOfSync, remedyIf, tooFewVoters, using, votingAmong } from '../../parts/family.ts';
-import { driver, open } from '../connection.ts';
+import { type Connection, driver, open } from '../connection.ts';
 import { connect, quorumArguments } from './session.ts';
 
 interface Facts {
@@ -51,7 +51,8 @@ function describe(endpoint: Endpoint): Promise<Description<Facts>> {
   return using(
     open(endpoint).catch(refuse),
     ({ end }) => end(),
-    async ({ properties, succeeds }) => {
+    async (connection) => {
+      const { properties, succeeds } = connection;
       const exists = await succeeds((channel) => channel.checkQueue(ownName));
       // Declaring it again with another type fails.
       const isQuorum =
@@ -61,12 +62,26 @@ function describe(endpoint: Endpoint): Promise<Description<Facts>> {
         product: `${product} ${version}`,
         kind: 'member',
         id: cluster,
-        clusterKeys: [],
+        clusterKeys: [await firstNameIn(connection, cluster)],
         takesWrites: true,
         facts: { isQuorum },
       };
     },
   );
+}
+
+/**
+ * Unless a cluster is given a name, each node calls it by its own. So each is asked to declare an exchange with that name in an
+ * argument. The first does, and the others of its cluster refuse with the name that the exchange has.
+ */
+async function firstNameIn({ openChannel }: Connection, own: string): Promise<string> {
+  const channel = await openChannel();
+  try {
+    await channel.assertExchange(ownName, 'fanout', { alternateExchange: own });
+    return own;
+  } catch (error) {
+    return /current is (?:the value )?'([^']+)'/.exec(errorMessage(error))?.[1] ?? own;
+  }
 }
 
 function refuse(error: unknown): never {

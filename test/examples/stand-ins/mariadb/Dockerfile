@@ -1,7 +1,7 @@
 ARG BASE
 FROM ${BASE}
 COPY entrypoint.sh /
-RUN rm -rf /etc/mysql /var/lib/mysql && mkdir -p /etc/mysql /var/lib/mysql /docker-entrypoint-initdb.d
+RUN rm -rf /etc/mysql /var/lib/mysql && mkdir -p /etc/mysql/conf.d /var/lib/mysql /docker-entrypoint-initdb.d
 COPY my.cnf /etc/mysql/
 RUN mariadb-install-db --datadir=/empty --skip-test-db --force >/dev/null
 VOLUME /var/lib/mysql

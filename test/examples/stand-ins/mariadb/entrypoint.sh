@@ -13,6 +13,6 @@ if [[ $1 =~ ^(mariadbd|mysqld)$ && ! -d /var/lib/mysql/mysql ]]; then
     echo "GRANT ALL ON *.* TO root@'%' IDENTIFIED BY '$MARIADB_ROOT_PASSWORD';"
     [ -z "${MARIADB_DATABASE:-}" ] || echo "USE \`$MARIADB_DATABASE\`;"
     cat /dev/null /docker-entrypoint-initdb.d/*.sql
-  } | mariadbd --bootstrap
+  } | mariadbd --bootstrap --wsrep-on=OFF
 fi
 exec "$@"

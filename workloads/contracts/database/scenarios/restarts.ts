@@ -6,6 +6,7 @@ import type { InjectedFault } from '#harness/core/model/steps';
 import type { NodeId } from '#harness/core/model/types';
 import { recreationNote } from '#harness/core/search/round';
 import { serversOf } from '../options.ts';
+import { insistingFor, settle } from '../settle.ts';
 import { announce } from '../situations.ts';
 import { awaitWrite, type DatabaseScenario, type Stage, whileWriting } from './stage.ts';
 
@@ -42,13 +43,16 @@ export const powerLoss: DatabaseScenario = {
   settings: containerUses.disks,
   duration: ({ detectsWithin }) => detectsWithin + seconds(20),
   async steps(stage) {
-    const { database } = stage;
+    const { database, clients } = stage;
     const isCheapToRepeat = await whileWriting(stage, async () => {
       await cutPower(stage);
       return database.members.length === 1 && awaitWrite(stage, seconds(5));
     });
     // A server that syncs once a second may just have done so.
-    if (isCheapToRepeat) await whileWriting(stage, () => cutPower(stage));
+    if (isCheapToRepeat) {
+      await settle(stage, database, clients, insistingFor(stage, database));
+      await whileWriting(stage, () => cutPower(stage));
+    }
     return `${serversOf(database).join(', ')} lost power${isCheapToRepeat ? ' twice' : ''} while clients wrote`;
   },
 };

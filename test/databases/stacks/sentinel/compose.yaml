@@ -1,0 +1,33 @@
+# A primary, two replicas and three Sentinels. With IN_FILE=1, a replica has `replicaof` in a file on its volume.
+x-server: &server
+  image: redis:7
+  command:
+    - bash
+    - -ec
+    - |
+      follow=$${PRIMARY:+replicaof $$PRIMARY 6379}
+      [ -s redis.conf ] || echo "${IN_FILE:+$$follow}" >redis.conf
+      [ -z "${IN_FILE:-}" ] || follow=
+      exec redis-server /data/redis.conf $${follow:+--$$follow} --protected-mode no --appendonly yes --repl-diskless-sync-delay 0 ${FLAGS:-}
+
+x-sentinel: &sentinel
+  image: redis:7
+  depends_on: [redis1, redis2, redis3]
+  command:
+    - bash
+    - -ec
+    - |
+      [ -s sentinel.conf ] || cat >sentinel.conf <<END
+      sentinel monitor shop $$(getent hosts redis1 | cut -d ' ' -f 1) 6379 2
+      sentinel down-after-milliseconds shop ${DOWN_AFTER:-3000}
+      sentinel failover-timeout shop 10000
+      END
+      exec redis-server /data/sentinel.conf --sentinel --protected-mode no
+
+services:
+  redis1: *server
+  redis2: { <<: *server, environment: { PRIMARY: redis1 }, depends_on: [redis1] }
+  redis3: { <<: *server, environment: { PRIMARY: redis1 }, depends_on: [redis1] }
+  sentinel1: *sentinel
+  sentinel2: *sentinel
+  sentinel3: *sentinel
