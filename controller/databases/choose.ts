@@ -48,7 +48,10 @@ export async function withDatabaseOf(
   const isKnown = pattern === undefined || filterNames(project.registry).includes(pattern);
   const needsStack = !isKnown || resolved.origins.compose === 'flag';
   const whole = needsStack ? await withDatabases(context, project, [pattern ?? []].flat(), resolved) : project;
-  if (whole === project)
+  const isOwn = whole.config.targets?.some(
+    (target) => project.config.targets?.includes(target) && pattern?.startsWith(`${target.name}/`),
+  );
+  if (whole === project || isOwn)
     refuseInapplicable([{ name: `${pattern}`, scopes: ['load'] }], resolved, settingsWith('needsDatabase'));
   return whole;
 }

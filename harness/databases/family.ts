@@ -125,6 +125,8 @@ export interface Instance<Facts> extends Described<Facts> {
   readonly commands: readonly string[];
   /** Whether the file gives its container a `hostname`. Otherwise each new one has another. */
   readonly hasHostname: boolean;
+  /** Whether its container is started again if it exits. */
+  readonly restarts: boolean;
 }
 
 export interface SessionOptions {

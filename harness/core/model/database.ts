@@ -56,7 +56,7 @@ export interface AdviceByTopic<Item> {
   readonly promotion?: readonly Item[];
   /** Why writes stop without the coordinators. */
   readonly coordinators?: readonly Item[];
-  /** Why the members do not come back when all were down. */
+  /** Why the members do not come back, mostly when all were down. */
   readonly coldStart?: readonly Item[];
 }
 

@@ -31,8 +31,9 @@ export async function planned(stack: OpenStack, settled: Settled, cluster: Clust
   async function instanceOf({ node, port, description }: Entered): Promise<Instance<unknown>> {
     const server = examined(node).processes.find(({ ports }) => ports.includes(port)) ?? noProcess;
     const { files, commands } = settled.surroundings.find((one) => one.node === node) as Surroundings;
-    const hasHostname = containerOf(stack, node).hostname !== undefined;
-    return { ...description, node, server, commands, hasHostname, files: await files() };
+    const { hostname, restart } = containerOf(stack, node);
+    const ofFile = { hasHostname: hostname !== undefined, restarts: restart !== undefined };
+    return { ...description, ...ofFile, node, server, commands, files: await files() };
   }
   const instances = await Promise.all(servers.map(instanceOf));
   // A member's data counts, if its container also has a coordinator.

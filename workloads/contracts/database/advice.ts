@@ -25,10 +25,10 @@ export function adviceOn({ cause, lostWrites, writes: { longest } }: FaultCost, 
   };
   const ofLoss = lostWrites.total > 0 ? firstOf('loss', topics.loss) : [];
   if (longest === undefined || longest.value < longOutage || cause.kind === 'overlap') return ofLoss;
-  // A server that has lost its own records may never start again.
+  // A server that finds its peers in another state, or has lost its own records, may never start again.
   const isLasting = longest.margin === undefined;
   const ofFiles = topics.loss.filter((topic) => topic !== 'replication');
-  return [...ofLoss, ...firstOf('outage', isLasting ? [...ofFiles, ...topics.outage] : topics.outage)];
+  return [...ofLoss, ...firstOf('outage', isLasting ? ['coldStart', ...ofFiles, ...topics.outage] : topics.outage)];
 }
 
 type Topics = Readonly<Record<Advice['on'], readonly Topic[]>>;

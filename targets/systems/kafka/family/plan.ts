@@ -53,6 +53,11 @@ export function plan(cluster: readonly Instance<Facts>[], writes: Writes): Plan 
       replication: replicas === 1 ? [] : [...ofAcks, ...adviceOnReplication((name) => settings[name])],
       detection: size > 1 && replicas === 1 ? [ofFactor] : waiting,
       follower: waiting,
+      coldStart: remedyIf(!settings['process.roles'] && brokers.some(({ restarts }) => !restarts), {
+        setting: { name: 'restart', value: '' },
+        remedy:
+          'A broker exits if ZooKeeper still has the session of its last start. Give the service `restart: on-failure`.',
+      }),
     },
   };
 }

@@ -5,7 +5,7 @@ import { errorMessage } from '#harness/core/util/errors';
 import { type Described, type Description, type Endpoint, LoginRefused, ownName } from '#harness/databases/family';
 import { gapOfCount, gapOfLeaders, membersAmong, using } from '../../parts/family.ts';
 import { open } from '../connection.ts';
-import { primariesOf } from './session.ts';
+import { listOf } from './session.ts';
 
 type Fields = Readonly<Record<string, string>>;
 
@@ -14,6 +14,8 @@ export interface Facts {
   readonly info: Fields;
   /** Those of a server, if it allows `CONFIG`. For a Sentinel, what it knows of its primary. */
   readonly settings: Fields;
+  /** For a Sentinel: the hosts at which it cannot reach another. */
+  readonly unreachable?: readonly string[];
 }
 
 const askedSettings = ['appendfsync', 'min-replicas-to-write', 'min-replicas-max-lag', 'cluster-node-timeout'];
@@ -44,12 +46,14 @@ async function describeAny(client: Redis, { port }: Endpoint): Promise<Descripti
 type Own = Omit<Description<Facts>, 'product' | 'id'>;
 
 async function describeSentinel(client: Redis, info: Fields): Promise<Own> {
-  const [settings = {}] = await primariesOf(client);
+  const [settings = {}] = await listOf(client, 'masters');
+  const others = settings.name === undefined ? [] : await listOf(client, 'sentinels', settings.name);
+  const unreachable = others.filter(({ flags }) => flags?.includes('disconnected')).flatMap(({ ip }) => ip ?? []);
   return {
     kind: 'router',
     clusterKeys: settings.runid ? [settings.runid] : [],
     takesWrites: false,
-    facts: { info, settings },
+    facts: { info, settings, unreachable },
   };
 }
 

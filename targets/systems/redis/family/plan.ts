@@ -15,6 +15,7 @@ export function plan(cluster: readonly Server[], writes: Writes): Plan {
   const sentinels = cluster.filter(({ kind }) => kind === 'router');
   const primary = members.find(({ takesWrites }) => takesWrites) as Server;
   const { detection = [], ...failover } = failoverOf(primary, members, sentinels[0]);
+  const ofAddresses = adviceOnAddresses(sentinels);
   const needed = Math.max(Number(primary.facts.settings['min-replicas-to-write'] ?? 0), Number(writes.wait ?? 0));
   return {
     ...failover,
@@ -27,8 +28,9 @@ export function plan(cluster: readonly Server[], writes: Writes): Plan {
     advice: {
       crash: adviceOnLog(members.every(({ facts }) => facts.info.aof_enabled !== '0')),
       power: members.flatMap(({ facts }) => adviceOnSync(facts.settings.appendfsync ?? 'always')).slice(0, 1),
-      replication: members.length > 1 ? adviceOnLag(primary, writes) : [],
-      detection,
+      // Without a failover, only a restart loses writes.
+      replication: members.length > 1 && ofAddresses.length === 0 ? adviceOnLag(primary, writes) : [],
+      detection: ofAddresses.length > 0 ? ofAddresses : detection,
       promotion: adviceOnPromotion(members),
       follower: remedyIf(needed >= members.length - 1, {
         ...(writes.wait === undefined && { setting: { name: 'min-replicas-to-write', value: String(needed) } }),
@@ -76,6 +78,15 @@ const adviceOnLag = ({ facts: { settings } }: Server, { wait }: Writes): Remedy[
   wait === undefined
     ? adviceOnReplication((name) => settings[name], '--writes wait=1')
     : [{ remedy: 'No setting prevents this: a replica that lacks a write can be promoted.' }];
+
+function adviceOnAddresses(sentinels: readonly Server[]): Remedy[] {
+  const [value = ''] = sentinels.flatMap(({ facts }) => facts.unreachable ?? []);
+  return remedyIf(value !== '', {
+    setting: { name: 'announce-ip', value },
+    remedy:
+      'The Sentinels do not reach each other there, so they cannot agree on a failover. Remove it and `announce-port`, or have each announce its own container.',
+  });
+}
 
 /** Sentinel has a promoted replica rewrite its file. A flag outlives that. */
 function adviceOnPromotion(members: readonly Server[]): Remedy[] {

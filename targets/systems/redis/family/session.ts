@@ -9,9 +9,12 @@ import { open } from '../connection.ts';
 /** How long `WAIT` waits. */
 const replicatedWithinMs = 2000;
 
-/** Each primary that a Sentinel watches, by the names of its fields. */
-export async function primariesOf(sentinel: Redis): Promise<Readonly<Record<string, string>>[]> {
-  const lists = (await sentinel.call('sentinel', 'masters')) as string[][];
+/** The servers that a Sentinel lists for such a request, each by the names of its fields. */
+export async function listOf(
+  sentinel: Redis,
+  ...words: readonly string[]
+): Promise<Readonly<Record<string, string>>[]> {
+  const lists = (await sentinel.call('sentinel', ...words)) as string[][];
   return lists.map((list) => Object.fromEntries(chunk(list, 2)));
 }
 
@@ -51,7 +54,7 @@ const unlessMoved = <Result>(request: Promise<Result>): Promise<Result | null> =
 /** As the guidelines for Sentinel's clients say: ask for the address, and check the role there. The connection then stays. */
 async function openPrimary(endpoint: Endpoint, access: NonNullable<SessionOptions['ofMembers']>): Promise<Redis> {
   const sentinel = await open(endpoint);
-  const [primary] = await primariesOf(sentinel).finally(() => sentinel.disconnect());
+  const [primary] = await listOf(sentinel, 'masters').finally(() => sentinel.disconnect());
   const client = await open({
     login: access.login,
     tls: access.tls,

@@ -1,4 +1,5 @@
 # A primary, two replicas and three Sentinels. With IN_FILE=1, a replica has `replicaof` in a file on its volume.
+# With ANNOUNCES=1, each Sentinel announces a port of the host, as for clients outside of Docker.
 x-server: &server
   image: redis:7
   command:
@@ -21,6 +22,8 @@ x-sentinel: &sentinel
       sentinel monitor shop $$(getent hosts redis1 | cut -d ' ' -f 1) 6379 2
       sentinel down-after-milliseconds shop ${DOWN_AFTER:-3000}
       sentinel failover-timeout shop 10000
+      ${ANNOUNCES:+sentinel announce-ip 127.0.0.1}
+      ${ANNOUNCES:+sentinel announce-port 2638$$NUMBER}
       END
       exec redis-server /data/sentinel.conf --sentinel --protected-mode no
 
@@ -28,6 +31,6 @@ services:
   redis1: *server
   redis2: { <<: *server, environment: { PRIMARY: redis1 }, depends_on: [redis1] }
   redis3: { <<: *server, environment: { PRIMARY: redis1 }, depends_on: [redis1] }
-  sentinel1: *sentinel
-  sentinel2: *sentinel
-  sentinel3: *sentinel
+  sentinel1: { <<: *sentinel, environment: { NUMBER: 1 } }
+  sentinel2: { <<: *sentinel, environment: { NUMBER: 2 } }
+  sentinel3: { <<: *sentinel, environment: { NUMBER: 3 } }
