@@ -14,8 +14,6 @@ export function only(target: Target): Config {
   return defineConfig({ targets: [{ ...target, prepare }], builtIn: false, world: 'docker' });
 }
 
-export const three = ['n1', 'n2', 'n3'];
-
 /** A node that runs the `start.sh` beside `config`. That folder is at `/etc/server`. */
 export const started =
   (config: string, ...ports: number[]) =>
