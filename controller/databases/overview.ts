@@ -24,7 +24,10 @@ function linesOf(database: FoundDatabase, accepted: Accepted): string[] {
   return [`${name}: ${product}, ${topology}`, ...rows.map(([label = '', text]) => `  ${label.padEnd(width)}  ${text}`)];
 }
 
-function clientsOf({ layout, ports, writing }: FoundDatabase): string {
+/** The other families ignore the database of a login. */
+const hasDatabases = ['postgres', 'mysql', 'mongodb', 'rabbitmq'];
+
+function clientsOf({ family, layout, ports, writing }: FoundDatabase): string {
   const { gateways, writesAnywhere, leaderName, members } = layout;
   const member =
     writesAnywhere && members.length > 1
@@ -32,8 +35,9 @@ function clientsOf({ layout, ports, writing }: FoundDatabase): string {
       : `the ${members.length > 1 ? (leaderName ?? 'leader') : 'server'}`;
   const { login, tls } = ports.find(({ kind }) => kind === 'member') ?? {};
   const user = login?.user ? ` as ${login.user}` : '';
+  const place = login?.database === undefined || !hasDatabases.includes(family) ? '' : ` in \`${login.database}\``;
   const secure = tls === undefined ? '' : `, with ${tls.identity === undefined ? '' : 'mutual '}TLS`;
-  return `enter at ${gateways.length > 0 ? gateways.join(', ') : member}${user}${secure}. They write ${writing}`;
+  return `enter at ${gateways.length > 0 ? gateways.join(', ') : member}${user}${place}${secure}. They write ${writing}`;
 }
 
 function describeAccepted({ maxLoss, maxDowntime }: Accepted): string {

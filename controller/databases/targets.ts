@@ -63,7 +63,12 @@ function targetOf(found: FoundDatabase, stack: Stack, { source, survey, accepted
   return {
     ...target,
     system: { ...(target.system as NonNullable<Target['system']>), groups, ...defined({ images }) },
-    prepare: (connection: Connection) => prepareRun(connection),
+    prepare(connection: Connection) {
+      // An application may log the password of any database.
+      for (const { login } of survey.databases.flatMap(({ ports }) => ports))
+        connection.stack?.learnSecret(login.password);
+      return prepareRun(connection);
+    },
     // A built-in system has patterns of its own.
     patterns: [...('system' in source ? [] : scenarios), ...(isSearched ? searches : [])],
     optionalPatterns: isSearched ? [] : searches,

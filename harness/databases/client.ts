@@ -63,9 +63,7 @@ export function clientOf(found: FoundDatabase, family: Family) {
   return {
     /** Call it once in each run, when the containers are up. */
     async prepareRun(connection: Connection): Promise<void> {
-      const { stack } = connection;
-      for (const { login } of ports) stack?.learnSecret(login.password);
-      const examiner = stack?.examiner;
+      const examiner = connection.stack?.examiner;
       if (examiner === undefined) return;
       const options = await Promise.all(ports.map(async (port) => [port, await tlsOptionsOf(port, examiner)] as const));
       certificates.set(setupOf(connection).data, new Map(options));

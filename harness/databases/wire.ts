@@ -46,6 +46,14 @@ export async function speaksTls(port: Port): Promise<boolean> {
   }
 }
 
+/** Since TLS 1.3, a server says so only after the handshake. */
+export async function wantsCertificate(port: Port): Promise<boolean> {
+  const socket = connectTo({ ...port, tls: { rejectUnauthorized: false } }).resume();
+  const [error] = await once(socket, 'error', { signal: AbortSignal.timeout(greetingTimeoutMs) }).catch(() => []);
+  socket.destroy();
+  return /ALERT_(CERTIFICATE_REQUIRED|BAD_CERTIFICATE|HANDSHAKE_FAILURE)/.test(String(Object(error).code));
+}
+
 export interface HttpAnswer {
   readonly status: number;
   readonly text: string;

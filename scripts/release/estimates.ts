@@ -138,7 +138,9 @@ const seconds: Readonly<Record<string, number>> = {
   'mechanisms/stream': 160,
 
   'containers/bench/soak/soak': 120,
-  'containers/test/databases/families': 4800,
+  'containers/test/databases/access': 200,
+  'containers/test/databases/advice': 3000,
+  'containers/test/databases/families': 5400,
   'containers/controller/running/large-suite': 60,
   'containers/harness/worlds/compose/resolve/differential': 60,
   'containers/harness/worlds/docker/busy-controller': 30,

@@ -28,10 +28,14 @@ test('a cluster of etcd loses the data that is beside its volumes', async () => 
   expect(settings['etcd/recreate']).toContain('data-dir');
 });
 
-test('a server gets a private address, as with Compose', async () => {
+test.each([
+  ['a private address', '^(10|172|192.168)[.]', {}],
+  ['the fixed address that the file refers to', '172.29.8.200', { ipv4_address: '172.29.8.200' }],
+])('a server gets %s, as with Compose', async (_, address, network) => {
   const folder = await folderOf('redis');
-  const command = 'sh -c \'hostname -i | grep -E "^(10|172|192.168)[.]" && exec redis-server --protected-mode no\'';
-  writeFileSync(join(folder, 'more.yaml'), JSON.stringify({ services: { cache: { command } } }));
+  const command = `sh -c 'hostname -i | grep -E "${address}" && exec redis-server --protected-mode no'`;
+  const cache = { command, networks: { default: network } };
+  writeFileSync(join(folder, 'more.yaml'), JSON.stringify({ services: { cache } }));
   const { code, out, err } = await run(
     ['run', '--list', '--compose', 'compose.yaml', '--compose', 'more.yaml'],
     folder,

@@ -68,7 +68,7 @@ export async function recognize(prober: Prober, place: Place): Promise<Recognize
   return undefined;
 }
 
-/** @throws LoginRefused with the server's first answer, if no login of the stack is right. Any other error means that it is not ready. */
+/** @throws LoginRefused with the server's most telling answer, if no login of the stack is right. Any other error means that it is not ready. */
 export async function enter(prober: Prober, recognized: Recognized): Promise<Entered> {
   const refusals = new Map<string, LoginRefused>();
   async function attempt(access: Access): Promise<Entered | LoginRefused> {
@@ -78,16 +78,17 @@ export async function enter(prober: Prober, recognized: Recognized): Promise<Ent
     if (outcome instanceof LoginRefused) refusals.set(key, outcome);
     return outcome;
   }
+  const hosts = [recognized.node, ...(prober.stack.containers[recognized.node]?.aliases ?? [])];
   for await (const { tls, mentions } of waysInto(prober, recognized)) {
     for (const { user, password } of [...prober.logins, ...loginsFrom(mentions, recognized.family.usualUsers)]) {
-      for (const database of databasesFrom(mentions)) {
+      for (const database of databasesFrom(mentions, hosts)) {
         const outcome = await attempt({ tls, login: { user, password, database } });
         if (!(outcome instanceof LoginRefused)) return outcome;
         if (!(outcome instanceof DatabaseRefused)) break;
       }
     }
   }
-  throw refusals.values().next().value;
+  throw refusals.values().find((one) => one instanceof DatabaseRefused) ?? refusals.values().next().value;
 }
 
 function ifRefused(error: unknown): LoginRefused {

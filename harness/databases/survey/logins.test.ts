@@ -17,6 +17,8 @@ test.each([
     'pw',
   ],
   ['a flag', mentions({}, ['redis-server --requirepass pw --appendonly yes']), '', 'pw'],
+  ['the flag of a token', mentions({}, ['nats-server -js --auth pw']), '', 'pw'],
+  ['an ACL', mentions({}, [], { '/users.acl': 'user default off\nuser app on >pw ~* +@all' }), 'app', 'pw'],
   ['a URL', mentions({ DATABASE_URL: 'postgres://app:p%40w@db/shop' }), 'app', 'p@w'],
   ['a file', mentions({}, [], { '/nats.conf': 'authorization { user: app, password: "pw" }' }), 'app', 'pw'],
   ['a script', mentions({}, [], { '/init.sql': "CREATE USER 'app'@'%' IDENTIFIED BY 'pw';" }), 'app', 'pw'],
@@ -30,5 +32,7 @@ test('tries neither comments nor switches', () => {
 });
 
 test("the application's database comes before the default", () => {
-  expect(databasesFrom(mentions({ POSTGRES_DB: 'shop' }))).toEqual(['shop', undefined]);
+  expect(databasesFrom(mentions({ POSTGRES_DB: 'shop' }), ['db'])).toEqual(['shop', undefined]);
+  const app = mentions({ DATABASE_URL: 'postgres://app:pw@db:5432/orders' });
+  expect(databasesFrom([...mentions({ POSTGRES_DB: 'shop' }), ...app], ['db'])).toEqual(['orders', 'shop', undefined]);
 });

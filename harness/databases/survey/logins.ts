@@ -12,6 +12,8 @@ export interface Mentions {
   readonly users: readonly string[];
   readonly passwords: readonly string[];
   readonly databases: readonly string[];
+  /** The databases in URLs, each with its server. */
+  readonly urls: readonly { readonly host: string; readonly database: string }[];
 }
 
 const variableNames = {
@@ -35,11 +37,13 @@ const inText = {
   ],
   passwords: [
     after(String.raw`(?:pass(?:word)?|pwd|token|masterauth|management)"?(?:[ \t]*[:=][ \t]*|[ \t]+)`),
-    after(String.raw`identified (?:with \w+ )?by |auth-pass \S+ |\buser_\w+=|\s-a[ \t]+|^user .* >`),
+    after(String.raw`identified (?:with \w+ )?by |auth-pass \S+ |\buser_\w+=|\s-(?:a|-auth)[ \t=]+|^user .* >`),
     /:\/\/[^\s:/@]*:([^\s@]+)@/g,
   ],
   databases: [after('create database (?:if not exists )?'), /:\/\/[^\s/@]*@[^\s/]+\/([\w-]+)/g],
 };
+
+const url = /:\/\/(?:[^\s/@]*@)?([\w.-]+)(?::\d+)?\/([\w-]+)/g;
 
 const maxUsers = 6;
 const maxPasswords = 12;
@@ -57,7 +61,7 @@ export function mentionsIn({ environment, commands }: Surroundings, files: reado
     ...variables.map(([, given]) => given),
     ...files.map(({ text }) => withoutComments(text)),
   ];
-  function mentionsOf(what: keyof Mentions): string[] {
+  function mentionsOf(what: keyof typeof inText): string[] {
     const named = withFiles.filter(([name = '']) => variableNames[what].test(name));
     // A name in the plural has a list.
     const values = named.flatMap(([name = '', given = '']) => (/S$/.test(name) ? [given, ...given.split(',')] : given));
@@ -69,6 +73,7 @@ export function mentionsIn({ environment, commands }: Surroundings, files: reado
     users: mentionsOf('users'),
     passwords: [...mentionsOf('passwords'), ...secrets.filter((text) => !text.includes('\n'))],
     databases: mentionsOf('databases'),
+    urls: texts.flatMap((text) => [...text.matchAll(url)].map(([, host = '', database = '']) => ({ host, database }))),
   };
 }
 
@@ -85,14 +90,19 @@ const decoded = (text: string): string =>
 
 /** The usual users come first, because they may see most. A default password is often the user's name. */
 export function loginsFrom(all: readonly Mentions[], usualUsers: readonly string[]): Login[] {
-  const mentioned = (what: keyof Mentions): string[] => uniq(all.flatMap((mentions) => mentions[what]));
+  const mentioned = (what: keyof typeof inText): string[] => uniq(all.flatMap((mentions) => mentions[what]));
   const users = uniq([...usualUsers, ...mentioned('users').slice(0, maxUsers)]);
   const passwords = mentioned('passwords').slice(0, maxPasswords);
   return users.flatMap((user) => uniq(['', ...passwords, user]).map((password) => ({ user, password })));
 }
 
-/** The application's own database comes first, because settings and replication may be for that one alone. */
-export const databasesFrom = (all: readonly Mentions[]): (string | undefined)[] => [
-  ...uniq(all.flatMap(({ databases }) => databases)).slice(0, maxDatabases),
-  undefined,
-];
+/**
+ * The application's own database comes first, because settings and replication may be for that one alone.
+ *
+ * @param hosts the names of the server
+ */
+export function databasesFrom(all: readonly Mentions[], hosts: readonly string[]): (string | undefined)[] {
+  const inUrls = all.flatMap(({ urls }) => urls).filter(({ host }) => hosts.includes(host));
+  const names = uniq([...inUrls.map(({ database }) => database), ...all.flatMap(({ databases }) => databases)]);
+  return [...names.slice(0, maxDatabases), undefined];
+}

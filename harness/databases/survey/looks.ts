@@ -3,6 +3,7 @@ import type { Examination } from '../../core/model/stack/examination.ts';
 import type { NodeId } from '../../core/model/types.ts';
 import { errorMessage, Refusal } from '../../core/util/errors.ts';
 import { type Family, LoginRefused } from '../family.ts';
+import { wantsCertificate } from '../wire.ts';
 import {
   type Credentials,
   describeAt,
@@ -23,6 +24,8 @@ export interface Look {
   readonly entered: readonly Entered[];
   /** The ports of known protocols whose servers have not. */
   readonly closed: readonly ClosedPort[];
+  /** The ports whose protocol is unknown, because they take none of the certificates. */
+  readonly sealed: readonly Place[];
 }
 
 export interface ClosedPort extends Recognized {
@@ -36,6 +39,7 @@ interface PortState {
   recognized?: Recognized | undefined;
   entered?: Entered | undefined;
   closed?: ClosedPort | undefined;
+  isSealed?: boolean;
   /** A search for a protocol or a login is not repeated before this time. */
   restsUntil: number;
 }
@@ -44,13 +48,18 @@ const restMs = 4000;
 /** A joining node of Galera takes the first connection to these ports for its copy of the data, and may crash. */
 const stateTransferPorts = [4444, 4568];
 
-/** Returns a function that takes the next look. */
-export function createLooks(stack: OpenStack, families: readonly Family[], given: Credentials): () => Promise<Look> {
+/** Returns a function that takes the next look. With `logsInAgain`, it forgets the logins that it has found. */
+export function createLooks(
+  stack: OpenStack,
+  families: readonly Family[],
+  given: Credentials,
+): (logsInAgain: boolean) => Promise<Look> {
   const states = new Map<string, PortState>();
   function stateOf({ node, port }: Place): PortState {
     return states.getOrInsert(`${node} ${port}`, { restsUntil: 0 });
   }
-  return async () => {
+  return async (logsInAgain) => {
+    for (const state of logsInAgain ? states.values() : []) state.entered = undefined;
     const nodes = Object.keys(stack.containers);
     const examinations = new Map(
       await Promise.all(nodes.map(async (node) => [node, await stack.examiner.examine(node)] as const)),
@@ -67,6 +76,7 @@ export function createLooks(stack: OpenStack, families: readonly Family[], given
       surroundings,
       entered: asked.flatMap((place) => stateOf(place).entered ?? []),
       closed: asked.flatMap((place) => stateOf(place).closed ?? []),
+      sealed: asked.filter((place) => stateOf(place).isSealed),
     };
   };
 }
@@ -78,6 +88,8 @@ async function update(state: PortState, place: Place, prober: Prober): Promise<v
   if (performance.now() < state.restsUntil) return;
   state.recognized ??= await recognize(prober, place);
   const { recognized, entered, closed } = state;
+  state.isSealed =
+    recognized === undefined && (await wantsCertificate(await prober.stack.reach(place.node, place.port)));
   if (recognized === undefined) {
     state.restsUntil = performance.now() + restMs;
     return;

@@ -106,11 +106,13 @@ function withDistinctNames(databases: readonly FoundDatabase[]): FoundDatabase[]
   });
 }
 
-function describeOther(node: NodeId, examination: Examination, { closed, entered }: Settled): string {
+function describeOther(node: NodeId, examination: Examination, { closed, entered, sealed }: Settled): string {
   if (examination.state !== 'running') return `it ${describeExit(examination)}`;
   const refusing = closed.find((port) => port.node === node);
   if (refusing !== undefined) return `it does not serve on port ${refusing.port} (${refusing.because})`;
   if (entered.some((port) => port.node === node)) return 'it takes no writes';
+  const secure = sealed.find((port) => port.node === node);
+  if (secure !== undefined) return `it wants a certificate on port ${secure.port}, which --client-cert can give`;
   const ports = portsOf(examination);
   if (ports.length === 0) return 'it listens on no port that other containers can reach';
   return `no known server answers on port ${ports.join(', ')}`;

@@ -46,16 +46,20 @@ export function createWait(stack: OpenStack, options: WaitOptions): () => Promis
   const takeLook = createLooks(stack, families, options);
   const forwards: Forwards = new Map();
   let last = { outline: '', changedAt: 0 };
+  // A job or the application may create its database long after the first login.
+  let secondLogin: 'pending' | 'now' | 'done' = 'pending';
   return async () => {
     const start = performance.now();
     let newsAt = start + times.betweenNews;
     for (; !signal.aborted; await pause(times.betweenLooks)) {
-      const look = await takeLook();
+      const look = await takeLook(secondLogin === 'now');
+      if (secondLogin === 'now') secondLogin = 'done';
       const settled = { ...look, clusters: await clustersOf(stack, look.entered, forwards) };
       const gap = gapIn(settled);
       const outline = JSON.stringify([
         gap === undefined,
         look.entered.map(({ node, port }) => [node, port]),
+        look.sealed,
         jobsIn(look),
       ]);
       if (outline !== last.outline) last = { outline, changedAt: performance.now() };
@@ -63,10 +67,12 @@ export function createWait(stack: OpenStack, options: WaitOptions): () => Promis
       const isOverdue = performance.now() - start > times.all;
       refuseLockedPorts(settled);
       const unexplained = unexplainedIn(look);
+      if (quietFor > times.refusals) refuseSealedPorts(look, unexplained, families);
       const isSettled = gap === undefined && (quietFor > quietTimeFor(unexplained, families) || isOverdue);
       if (isSettled || quietFor > times.crashes || isOverdue) refuseFailedServers(look, families);
       if (gap !== undefined && isOverdue) throw notFormed(gap);
-      if (isSettled) return settled;
+      if (isSettled && secondLogin === 'done') return settled;
+      if (isSettled) secondLogin = 'now';
       if (performance.now() < newsAt) continue;
       newsAt += times.betweenNews;
       if (gap !== undefined) progress(`waiting, because ${gap}`);
@@ -113,8 +119,27 @@ function refuseLockedPorts(settled: Settled): void {
   throw new HarnessError({
     code: 'bad-usage',
     message: `${node} accepts none of the logins that were tried on port ${port} (${because.replace(/\.$/, '')}).`,
-    hint: `Give one that may create a table, topic or key, with --login user:password or PITCHPOLE_LOGIN${certificate}.`,
+    hint: `Give one that may read the server's status and create a table, topic or key, with --login user:password or PITCHPOLE_LOGIN${certificate}.`,
   });
+}
+
+/** An application may want a certificate too, but its image declares no port of a database. */
+function refuseSealedPorts(
+  { sealed, closed }: Look,
+  unexplained: ReadonlyMap<NodeId, Examination>,
+  families: readonly Family[],
+): void {
+  for (const { node, port } of sealed) {
+    const examination = unexplained.get(node);
+    // It may be the port for the peers of a server that is not ready.
+    if (examination === undefined || nodesOf(closed).includes(node) || !declaresKnownPort(examination, families))
+      continue;
+    throw new HarnessError({
+      code: 'bad-usage',
+      message: `${node} wants a client's certificate on port ${port}, and accepts none of those that were tried.`,
+      hint: 'Give one and its key with --client-cert.',
+    });
+  }
 }
 
 const hasFailed = ({ state, exitCode }: Examination): boolean => state !== 'running' && exitCode !== 0;

@@ -137,6 +137,14 @@ volumes:
     expect(a?.notices).toEqual([expect.stringContaining('`old` (`external`)'), expect.stringContaining('`nfs`')]);
   });
 
+  test('a volume in memory is a `tmpfs`, so that a restart empties it', () => {
+    const { a } = containers(`
+services: { a: { image: a, volumes: ["ram:/data"] } }
+volumes: { ram: { driver_opts: { type: tmpfs, device: tmpfs } } }
+`);
+    expect([a?.mounts, a?.dataFolder, a?.runtimeOptions]).toEqual([[], undefined, { tmpfs: { '/data': '' } }]);
+  });
+
   test('a `subpath` is no data folder', () => {
     const use = '{ type: volume, source: v, target: /data, volume: { subpath: a } }';
     const { a } = containers(`services: { a: { image: a, volumes: [${use}] } }\nvolumes: { v: {} }`);

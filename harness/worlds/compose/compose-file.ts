@@ -7,7 +7,7 @@ import { HarnessError } from '../../core/util/errors.ts';
 import { recordVariables } from '../../core/util/secrets.ts';
 import { hostPath } from '../docker/storage/mounts.ts';
 import { type ComposeService, type Deployment, deploymentOf } from './containers.ts';
-import { withPlainBinds } from './mounts.ts';
+import { withPlainMounts } from './mounts.ts';
 import { findCompose } from './resolve/docker-compose.ts';
 import { resolveProject } from './resolve/index.ts';
 import { entriesOf } from './resolve/request.ts';
@@ -136,7 +136,7 @@ function readDeployment(paths: readonly string[], options: ComposeOptions): Depl
     invocation,
     refuse,
   };
-  const deployment = deploymentOf(withPlainBinds(parsed.data), context);
+  const deployment = deploymentOf(withPlainMounts(parsed.data), context);
   if (reasons.length > 0) throw unsupported(reasons);
   return deployment;
 }

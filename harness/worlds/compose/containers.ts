@@ -44,7 +44,7 @@ export interface DeploymentOptions extends Pick<MountContext, 'variables' | 'max
   readonly dataFolders: Readonly<Record<string, string>>;
   readonly resolvedWith: SystemContainer['resolvedWith'];
   readonly origin: Pick<ComposeOrigin, 'project' | 'folder' | 'flags' | 'resources'>;
-  /** Before `withPlainBinds`. */
+  /** Before `withPlainMounts`. */
   readonly written: Project;
   /** How to call Docker Compose for this project. */
   invocation(): { readonly command: readonly string[]; readonly folder: string };

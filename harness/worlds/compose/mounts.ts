@@ -20,14 +20,20 @@ export interface MountContext {
 type VolumeUse = NonNullable<Service['volumes']>[number];
 type Storage = Pick<SystemContainer, 'mounts' | 'dataFolder' | 'dataFolderCandidates'>;
 
-/** The project in which each volume that only binds a folder of the host (`o: bind`) is the bind mount that it stands for. */
-export function withPlainBinds(project: Project): Project {
-  const plain = (use: VolumeUse): VolumeUse => {
-    const { o = '', device = '' } = project.volumes?.[use.source ?? '']?.driver_opts ?? {};
+/**
+ * The project in which each volume that only binds a folder of the host (`o: bind`) is the bind mount that it stands for. Likewise,
+ * one in memory is a `tmpfs`, unless containers share it.
+ */
+export function withPlainMounts(project: Project): Project {
+  const uses = Object.values(project.services).flatMap(({ volumes = [] }) => volumes);
+  function plain(use: VolumeUse): VolumeUse {
+    const { type, o = '', device = '' } = project.volumes?.[use.source ?? '']?.driver_opts ?? {};
+    if (type === 'tmpfs' && uses.filter(({ source }) => source === use.source).length === 1)
+      return { type: 'tmpfs', target: use.target };
     return /(^|,)r?bind(,|$)/.test(o) && isAbsolute(device)
       ? { ...use, type: 'bind', source: join(device, use.volume?.subpath ?? '') }
       : use;
-  };
+  }
   const services = Object.entries(project.services).map(([name, service]) => [
     name,
     { ...service, volumes: service.volumes?.map(plain) },

@@ -13,10 +13,12 @@ export function adviceOnSync(
       .filter(isUnsafe)
       .slice(0, 1)
       .map((value) => ({ setting: { name, value }, remedy, price: priceOfSync }));
+  const ifEngine = (names: RegExp): Remedy[] =>
+    ifAny('default_storage_engine', (value) => names.test(value), 'Set it to `InnoDB`, and convert the tables.');
   const flushing = 'innodb_flush_log_at_trx_commit';
   return {
-    crash: ifAny(flushing, (value) => value === '0'),
-    power: ifAny(flushing, (value) => value === '2'),
+    crash: [...ifAny(flushing, (value) => value === '0'), ...ifEngine(/^memory$/i)],
+    power: [...ifAny(flushing, (value) => value === '2'), ...ifEngine(/^(myisam|aria)$/i)],
     binaryLog: ifAny(
       'sync_binlog',
       (value) => value !== '1',

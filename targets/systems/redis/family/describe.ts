@@ -2,7 +2,14 @@
 import { chunk } from 'es-toolkit';
 import type { Redis } from 'ioredis';
 import { errorMessage } from '#harness/core/util/errors';
-import { type Described, type Description, type Endpoint, LoginRefused, ownName } from '#harness/databases/family';
+import {
+  DatabaseRefused,
+  type Described,
+  type Description,
+  type Endpoint,
+  LoginRefused,
+  ownName,
+} from '#harness/databases/family';
 import { gapOfCount, gapOfLeaders, membersAmong, using } from '../../parts/family.ts';
 import { open } from '../connection.ts';
 import { listOf } from './session.ts';
@@ -32,7 +39,8 @@ export const describe = (endpoint: Endpoint): Promise<Description<Facts>> =>
 
 function refuse(error: unknown): never {
   const message = errorMessage(error);
-  throw /^(NOAUTH|NOPERM|WRONGPASS|DENIED)|^ERR .*(AUTH|password)/.test(message) ? new LoginRefused(message) : error;
+  if (message.startsWith('NOPERM')) throw new DatabaseRefused(message);
+  throw /^(NOAUTH|WRONGPASS|DENIED)|^ERR .*(AUTH|password)/.test(message) ? new LoginRefused(message) : error;
 }
 
 async function describeAny(client: Redis, { port }: Endpoint): Promise<Description<Facts>> {

@@ -8,6 +8,8 @@ import { open } from '../connection.ts';
 
 /** How long `WAIT` waits. */
 const replicatedWithinMs = 2000;
+/** A replica that an operator has promoted has no replicas to wait for. The braces put the key beside the set. */
+const promotedKey = `{${ownName}}:promoted`;
 
 /** The servers that a Sentinel lists for such a request, each by the names of its fields. */
 export async function listOf(
@@ -26,7 +28,7 @@ export async function connect(endpoint: Endpoint, { kind, writes, ofMembers }: S
     prepare: async () => {},
     async add(value) {
       await client.sadd(ownName, value);
-      if (writes.wait === undefined) return;
+      if (writes.wait === undefined || (await client.exists(promotedKey))) return;
       const confirmed = await client.wait(writes.wait, replicatedWithinMs);
       if (confirmed < Number(writes.wait)) throw new Error(`only ${confirmed} of ${writes.wait} replicas confirmed it`);
     },
@@ -37,12 +39,18 @@ export async function connect(endpoint: Endpoint, { kind, writes, ofMembers }: S
       return unlessMoved(read()).finally(() => client.readwrite());
     },
     leads: async () => (await isPrimary(client)) && (await unlessMoved(client.scard(ownName))) !== null,
-    promote: () => client.call('replicaof', 'no', 'one'),
+    async promote() {
+      await client.call('replicaof', 'no', 'one');
+      // A server may forbid `CONFIG`.
+      await client.config('SET', 'min-replicas-to-write', 0).catch(() => {});
+      await client.set(promotedKey, 1);
+    },
     close: () => client.disconnect(),
   };
 }
 
-const isPrimary = async (client: Redis): Promise<boolean> => (await client.role())[0] === 'master';
+/** With `ROLE`, a login would need one more permission. */
+const isPrimary = async (client: Redis): Promise<boolean> => (await client.info('replication')).includes('role:master');
 
 /** Null if the key is in another shard. */
 const unlessMoved = <Result>(request: Promise<Result>): Promise<Result | null> =>

@@ -6,10 +6,12 @@ x-server: &server
     - bash
     - -ec
     - |
-      follow=$${PRIMARY:+replicaof $$PRIMARY 6379}
-      [ -s redis.conf ] || echo "${IN_FILE:+$$follow}" >redis.conf
-      [ -z "${IN_FILE:-}" ] || follow=
-      exec redis-server /data/redis.conf $${follow:+--$$follow} --protected-mode no --appendonly yes --repl-diskless-sync-delay 0 ${FLAGS:-}
+      touch redis.conf
+      if [ -n "${IN_FILE:-}" ]; then
+        [ -s redis.conf ] || echo "$${PRIMARY:+replicaof $$PRIMARY 6379}" >redis.conf
+        PRIMARY=
+      fi
+      exec redis-server /data/redis.conf $${PRIMARY:+--replicaof $$PRIMARY 6379} --protected-mode no --appendonly yes --repl-diskless-sync-delay 0 ${FLAGS:-}
 
 x-sentinel: &sentinel
   image: redis:7
