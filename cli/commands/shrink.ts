@@ -79,10 +79,16 @@ export async function shrink(context: Context, what: string, flags: Flags): Prom
   const path = resolve(context.folder, await storedHistory(context, what, flags.config));
   const recorded = existsSync(path) ? readHistory(path).history : undefined;
   if (recorded !== undefined) refuseOtherScenario(recorded.header, flags.scenario);
-  const whole = await withDatabaseOf(context, opened, recorded === undefined ? what : recorded.header.pattern, {
-    ...flags,
-    world: 'sim',
-  });
+  const whole = await withDatabaseOf(
+    context,
+    opened,
+    recorded === undefined ? what : recorded.header.pattern,
+    {
+      ...flags,
+      world: 'sim',
+    },
+    recorded?.header.nodes,
+  );
   const project = withNodes(whole, recorded?.header.nodes.length);
   const options = { what, project, settings, limit, json: flags.json };
   if (recorded && storedRoundsOf(recorded)) return shrinkSteps(context, recorded, options);

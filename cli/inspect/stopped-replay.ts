@@ -56,7 +56,7 @@ export async function openStoppedReplay(context: Context, what: string, flags: L
   const { header } = stored;
   if (header.world === 'docker') throw fromContainers(what);
   const { registry, config } = withNodes(
-    await withDatabaseOf(context, opened, header.pattern, { ...flags, world: 'sim' }),
+    await withDatabaseOf(context, opened, header.pattern, { ...flags, world: 'sim' }, header.nodes),
     header.nodes.length,
   );
   const { settings } = resolveSettings({ ...flags, at: undefined, node: undefined }, context.variables, { ...config });

@@ -18,7 +18,7 @@ export async function withCommand(
   const command = afterDashes.slice(afterDashes[0] === what ? 1 : 0);
   const { suite, world, pattern = '' } = stored?.header ?? {};
   if (suite === undefined && command.length === 0)
-    return withDatabaseOf(context, project, pattern || what, { world, ...flags });
+    return withDatabaseOf(context, project, pattern || what, { world, ...flags }, stored?.header.nodes);
   if (suite === undefined) {
     const message = `\`${what}\` is not the history of a run with a command after \`--\`.`;
     throw new HarnessError({ code: 'bad-usage', message, hint: 'Remove the command.' });

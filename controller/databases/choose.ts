@@ -30,12 +30,17 @@ export async function withDatabases(
   return (await import('./index.ts')).projectWithDatabases(context, project, source, resolved);
 }
 
-/** The same for a command that repeats a run of this pattern, and so has only some of the flags of `run`. */
+/**
+ * The same for a command that repeats a run of this pattern, and so has only some of the flags of `run`.
+ *
+ * @param nodes those of the stored run. Their number is the topology of a built-in system.
+ */
 export async function withDatabaseOf(
   context: Context,
   project: Project,
   pattern: string | undefined,
   flags: object,
+  nodes: readonly string[] = [],
 ): Promise<Project> {
   const own = pick(flags as Record<string, unknown>, [
     'world',
@@ -44,8 +49,9 @@ export async function withDatabaseOf(
     'image',
     ...Object.keys(databaseRows),
   ]);
-  const resolved = resolveSettings(own, context.variables, { ...project.config });
   const isKnown = pattern === undefined || filterNames(project.registry).includes(pattern);
+  const stored = isKnown || nodes.length === 0 ? {} : { nodes: String(nodes.length) };
+  const resolved = resolveSettings({ ...stored, ...own }, context.variables, { ...project.config });
   const needsStack = !isKnown || resolved.origins.compose === 'flag';
   const whole = needsStack ? await withDatabases(context, project, [pattern ?? []].flat(), resolved) : project;
   const isOwn = whole.config.targets?.some(

@@ -21,7 +21,10 @@ export async function open({ host, port, tls, login }: Entrance, timeoutMs = log
   });
   async function logIn(): Promise<void> {
     await client.connect();
-    if (login.password !== '') await client.call('auth', [login.user, login.password].filter(Boolean));
+    // A port may accept a connection without a server behind it, so each login waits for an answer.
+    await (login.password === ''
+      ? client.call('PING').catch(unlessAnswered)
+      : client.call('auth', [login.user, login.password].filter(Boolean)));
   }
   try {
     await withTimeout(logIn(), timeoutMs);
@@ -30,6 +33,11 @@ export async function open({ host, port, tls, login }: Entrance, timeoutMs = log
     client.disconnect();
     throw cause ?? error;
   }
+}
+
+/** A server that is loading its data still answers other commands. One in protected mode closes the connection. */
+function unlessAnswered(error: Error): void {
+  if (error.name !== 'ReplyError' || error.message.startsWith('DENIED')) throw error;
 }
 
 export interface Connection extends Session {
@@ -44,11 +52,5 @@ export async function connect(address: string): Promise<Connection> {
   const client = await open({ host, port: Number(port), login }, commandTimeoutMs);
   const send: Connection['send'] = (command, ...args) => withTimeout(client.call(command, ...args), commandTimeoutMs);
   const end = (): void => client.disconnect();
-  // A port may accept a connection without a server behind it. A write would then count as possibly applied.
-  await send('PING').catch((error: unknown) => {
-    if (Object(error).name === 'ReplyError') return;
-    end();
-    throw error;
-  });
   return { send, isOpen: () => client.status === 'ready', end };
 }
