@@ -2,6 +2,7 @@
 
 import { visible } from '../../harness/core/measure/format.ts';
 import type { FoundDatabase, Survey } from '../../harness/databases/found.ts';
+import { familyNamed } from '../../targets/systems/families.ts';
 import { type Accepted, groupsOf } from '../../workloads/contracts/database/options.ts';
 
 export function overviewOf(found: Survey, accepted: Readonly<Record<string, Accepted>>): string {
@@ -24,9 +25,6 @@ function linesOf(database: FoundDatabase, accepted: Accepted): string[] {
   return [`${name}: ${product}, ${topology}`, ...rows.map(([label = '', text]) => `  ${label.padEnd(width)}  ${text}`)];
 }
 
-/** The other families ignore the database of a login. */
-const hasDatabases = ['postgres', 'mysql', 'mongodb', 'rabbitmq'];
-
 function clientsOf({ family, layout, ports, writing }: FoundDatabase): string {
   const { gateways, writesAnywhere, leaderName, members } = layout;
   const member =
@@ -35,7 +33,7 @@ function clientsOf({ family, layout, ports, writing }: FoundDatabase): string {
       : `the ${members.length > 1 ? (leaderName ?? 'leader') : 'server'}`;
   const { login, tls } = ports.find(({ kind }) => kind === 'member') ?? {};
   const user = login?.user ? ` as ${login.user}` : '';
-  const place = login?.database === undefined || !hasDatabases.includes(family) ? '' : ` in \`${login.database}\``;
+  const place = login?.database === undefined || !familyNamed(family).hasDatabases ? '' : ` in \`${login.database}\``;
   const secure = tls === undefined ? '' : `, with ${tls.identity === undefined ? '' : 'mutual '}TLS`;
   return `enter at ${gateways.length > 0 ? gateways.join(', ') : member}${user}${place}${secure}. They write ${writing}`;
 }

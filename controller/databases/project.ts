@@ -11,6 +11,7 @@ import { searchedSystems } from '../../targets/systems/searched.ts';
 import { registryUrl } from '../build-registry.ts';
 import type { Context } from '../context.ts';
 import type { Project } from '../lookup.ts';
+import { seedFor, shardOf } from '../options/ci-options.ts';
 import type { ResolvedSettings } from '../options/options.ts';
 import { openClusters } from '../running/clusters.ts';
 import { acceptedBy, credentialsOf, flagsOf, refuseInvalid, refuseUnused, writesFor } from './given.ts';
@@ -31,6 +32,7 @@ export async function projectWithDatabases(
 ): Promise<Project> {
   const { settings, origins } = resolved;
   refuseInvalid(resolved);
+  refuseWrongShard(context, resolved);
   const files = 'files' in source ? source.files : [];
   const shown = 'files' in source ? files.map((file) => relativePath(file, context.folder)) : [];
   const subject = 'files' in source ? shown.join(' with ') : source.system;
@@ -62,6 +64,13 @@ export async function projectWithDatabases(
     composeFiles: origins.compose === 'config' ? [] : shown,
     databaseFlags: flagsOf(resolved),
   };
+}
+
+/** The suite would refuse it too, but only after the survey. */
+function refuseWrongShard({ variables }: Context, { settings: { shard, seed } }: ResolvedSettings): void {
+  if (shard === undefined) return;
+  shardOf(shard, variables);
+  if (seed === undefined) seedFor(true, variables);
 }
 
 async function surveyOf(

@@ -1,5 +1,6 @@
 /** Parses `--shard`, and finds the shard and the pipeline in the environment of a CI job. */
 
+import { createHash, randomInt } from 'node:crypto';
 import type { Shard } from '../../harness/core/model/finding.ts';
 import { HarnessError } from '../../harness/core/util/errors.ts';
 import type { Variables } from '../context.ts';
@@ -44,4 +45,16 @@ export function pipelineOf(variables: Variables): string | undefined {
   const { GITHUB_RUN_ID: github, CI_PIPELINE_ID: gitlab, JOB_COMPLETION_INDEX: index, HOSTNAME: pod = '' } = variables;
   const job = index === undefined || !pod.endsWith(`-${index}`) ? undefined : pod.slice(0, -index.length - 1);
   return github ?? gitlab ?? job;
+}
+
+/** Shards derive a common seed from the ID of their CI pipeline. */
+export function seedFor(isShard: boolean, variables: Variables): number {
+  if (!isShard) return randomInt(2 ** 32);
+  const pipeline = pipelineOf(variables);
+  if (pipeline !== undefined) return createHash('sha256').update(pipeline).digest().readUInt32BE();
+  throw new HarnessError({
+    code: 'bad-usage',
+    message: 'All shards need the same seed, and there is no CI pipeline ID to derive one from.',
+    hint: 'Pass the same --seed to every shard.',
+  });
 }

@@ -1,11 +1,9 @@
 /** Runs the chosen tests as a suite, and publishes its results. */
 
-import { createHash, randomInt } from 'node:crypto';
 import type { Shard } from '../../harness/core/model/finding.ts';
 import { isSystem } from '../../harness/core/model/target-kinds.ts';
 import { isOpenEnded, isResized } from '../../harness/core/test/test.ts';
 import { defined } from '../../harness/core/util/defined.ts';
-import { HarnessError } from '../../harness/core/util/errors.ts';
 import { seedText } from '../../harness/core/util/random.ts';
 import { configFlags, shellWord } from '../../harness/core/util/shell.ts';
 import type { RunGroup } from '../../harness/histories/retention.ts';
@@ -21,7 +19,7 @@ import { kindOfPattern } from '../../targets/catalogue/tests.ts';
 import type { Context } from '../context.ts';
 import { type Project, projectFlags, type SelectedPattern } from '../lookup.ts';
 import { allowAddressFlags } from '../options/allowed-addresses.ts';
-import { pipelineOf, shardOf } from '../options/ci-options.ts';
+import { seedFor, shardOf } from '../options/ci-options.ts';
 import { flagsOf, overridesOf, type Settings } from '../options/options.ts';
 import { pointFlags, pointSelectionOf, runsSuite, suiteFlags } from '../options/points.ts';
 import { createCompactStore } from '../results/compact.ts';
@@ -294,15 +292,3 @@ const changesOf = ({ settings, project, program, configuration }: SuiteRequest, 
   ...(program?.flags ?? []),
   ...(configuration?.flags ?? []),
 ];
-
-/** Shards derive a common seed from the ID of their CI pipeline. */
-function seedFor(isShard: boolean, variables: Context['variables']): number {
-  if (!isShard) return randomInt(2 ** 32);
-  const pipeline = pipelineOf(variables);
-  if (pipeline !== undefined) return createHash('sha256').update(pipeline).digest().readUInt32BE();
-  throw new HarnessError({
-    code: 'bad-usage',
-    message: 'All shards need the same seed, and there is no CI pipeline ID to derive one from.',
-    hint: 'Pass the same --seed to every shard.',
-  });
-}

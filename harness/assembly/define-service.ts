@@ -109,7 +109,9 @@ export function defineService(
   refuseUnusedGroups(service, contracts);
   const layout = {
     nodes: searchedNodes,
-    tolerates: readTolerances(service, hasPromises),
+    tolerates: readTolerances(service, hasPromises, () =>
+      searchedNodes.filter((node) => container(node, searchedNodes, reference).address !== undefined),
+    ),
     groups: readGroups(service.groups, searchedNodes, services),
     clientNodes: hasPromises ? clientNodesOf(nodes.roles(size ?? nodes.defaultNodes)) : [],
   };

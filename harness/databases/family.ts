@@ -22,6 +22,8 @@ export interface Family<Facts = unknown> {
   readonly drivers: readonly string[];
   /** The users that are tried first. An empty name stands for none. */
   readonly usualUsers: readonly string[];
+  /** Whether a login has a database or a virtual host. Default: false, and it ignores that part. */
+  readonly hasDatabases?: boolean;
   /** The values that `--writes` may have, by name. */
   readonly writeOptions: Readonly<Record<string, WriteOption>>;
   /** The setting that says where its data is. */

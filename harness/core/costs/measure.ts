@@ -62,8 +62,10 @@ export function costsOf(run: MeasuredRun): Costs {
   const [ofWrites, ofReads] = [servicesOf(writes, incidents, seed), servicesOf(reads, incidents, seed)];
   const [lostBy, staleBy] = [talliesOf(lost, seed), talliesOf(stale, seed)];
   const topology = { nodes, groups, leaderAt: leadersIn(history, view) };
-  const causeOfIncident = ({ faults, from }: Incident): Cause =>
-    view.causeAt?.(history, from) ?? causeOf(faults, topology);
+  function causeOfIncident({ faults, from }: Incident): Cause {
+    const general = causeOf(faults, topology);
+    return view.causeAt?.(history, from, general) ?? general;
+  }
   const rowOf = (culprit: Culprit): FaultCost => ({
     cause: typeof culprit === 'string' ? { kind: culprit } : causeOfIncident(culprit),
     times: typeof culprit === 'string' ? 0 : 1,

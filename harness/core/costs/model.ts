@@ -86,8 +86,8 @@ export interface CostView {
   readonly remedies?: readonly string[];
   /** Default: `primary` with `primariesIn`, or else `leader`. */
   readonly leaderName?: Costs['leaderName'];
-  /** That of the incident which began at this time. Default: its nemeses and nodes tell it. */
-  causeAt?(history: History, at: Nanos): Cause | undefined;
+  /** That of the incident which began at this time. Default: `general`, which its nemeses and nodes tell. */
+  causeAt?(history: History, at: Nanos, general: Cause): Cause | undefined;
   adviceOn?(row: FaultCost): readonly Advice[];
 }
 

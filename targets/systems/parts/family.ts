@@ -82,9 +82,6 @@ export function valueInFiles({ files }: Instance<unknown>, name: string): string
   return files.map(({ text }) => assignment.exec(text.replace(/(^|\s)(#|\/\/).*/g, ''))?.[1]).find(Boolean);
 }
 
-/** The last part of each name, as a number. */
-export const numbersIn = (names: readonly string[]): number[] => names.map((name) => Number(name.split('/').at(-1)));
-
 /** Uses a connection once. */
 export async function using<Connection, Result>(
   opening: Promise<Connection>,

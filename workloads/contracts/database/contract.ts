@@ -23,7 +23,7 @@ import { leaderCutOff, leaderDies, promotedRestarts } from './scenarios/failover
 import { powerLoss, recreate, restart } from './scenarios/restarts.ts';
 import { type DatabaseScenario, planOf } from './scenarios/stage.ts';
 import { recover } from './settle.ts';
-import { causeOf, situationAt, situations, wordsOf } from './situations.ts';
+import { causeOf, situationAt, situationLike, situations, wordsOf } from './situations.ts';
 
 const mechanism = 'database';
 
@@ -65,8 +65,8 @@ const definitionOf = (tested: Database): ContractDefinition<Promises> => ({
     isRouted: true,
     leaderName: tested.leaderName ?? 'leader',
     primariesIn: (history) => claimsIn(history).map(({ from, node }) => ({ at: from, node })),
-    causeAt(history, at) {
-      const name = situationAt(history, at);
+    causeAt(history, at, general) {
+      const name = situationAt(history, at) ?? situationLike(general);
       return name && causeOf(name, tested);
     },
     adviceOn: (row) => adviceOn(row, tested),

@@ -90,6 +90,10 @@ export function situationAt({ events }: History, time: Nanos): SituationName | u
   return last?.name === beginningNote ? (last.data as SituationName) : undefined;
 }
 
+/** A search also cuts the leader off without announcing it. Both would be rows with the same title. */
+export const situationLike = (cause: Cause): SituationName | undefined =>
+  cause.kind === 'fault' && cause.nemesis === 'partition' && cause.role === 'leader' ? 'leader-cut-off' : undefined;
+
 export const causeOf = (name: SituationName, layout: DatabaseLayout): Cause => ({
   kind: 'named',
   name,

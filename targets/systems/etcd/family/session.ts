@@ -1,6 +1,5 @@
 /** Each number is a key below one prefix. */
 import { type Endpoint, ownName, type Session } from '#harness/databases/family';
-import { numbersIn } from '../../parts/family.ts';
 import { open, type Status } from '../connection.ts';
 
 /** `0` comes right after `/`. */
@@ -14,7 +13,7 @@ export async function connect(endpoint: Endpoint): Promise<Session> {
       keys_only: true,
       serializable,
     });
-    return numbersIn(kvs.map(({ key }) => atob(key)));
+    return kvs.map(({ key }) => Number(atob(key).split('/').at(-1)));
   }
   return {
     prepare: async () => {},

@@ -22,6 +22,7 @@ export const mongodb: Family<Facts> = {
   },
   drivers: [driver],
   usualUsers: [''],
+  hasDatabases: true,
   writeOptions: {
     w: { accepts: /^(majority|[1-9])$/, expected: 'majority, or a number from 1 to 9' },
     j: oneOf('true', 'false'),

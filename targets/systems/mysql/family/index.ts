@@ -24,6 +24,7 @@ export const mysql: Family<Facts> = {
   },
   drivers: [driver],
   usualUsers: ['root'],
+  hasDatabases: true,
   writeOptions: {},
   dataSetting: 'datadir',
   describe,

@@ -26,6 +26,7 @@ export const postgres: Family<Facts> = {
   },
   drivers: [driver],
   usualUsers: ['postgres'],
+  hasDatabases: true,
   writeOptions: { synchronous_commit: oneOf('off', 'local', 'remote_write', 'on', 'remote_apply') },
   dataSetting: 'PGDATA',
   describe,

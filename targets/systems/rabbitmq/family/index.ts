@@ -37,6 +37,7 @@ export const rabbitmq: Family<Facts> = {
   },
   drivers: [driver],
   usualUsers: ['guest'],
+  hasDatabases: true,
   writeOptions: { queue: oneOf('classic', 'quorum') },
   dataSetting: 'RABBITMQ_MNESIA_BASE',
   describe,

@@ -89,7 +89,9 @@ export async function prepareLinux(
       `${containers.join(', ')}: An empty root takes the place of the image, whose files, variables and entry point do not apply. ${roots.get(name)?.whyEmpty?.message}`,
   );
   if (!masksCpu)
-    notices.push('this processor cannot hide its features, so a run may replay exactly only on the same model.');
+    notices.push(
+      'all servers: This processor cannot hide its features, so a run may replay exactly only on the same model.',
+    );
   return {
     provenance: {
       images,
