@@ -152,6 +152,7 @@ const runKeys: Readonly<Record<keyof RunConfig, 0>> = {
   callLog: 0,
   codeWatch: 0,
   watchEvents: 0,
+  workWatch: 0,
   holdLogs: 0,
 };
 

@@ -196,7 +196,7 @@ async function replayOnce(context: Context, { what, stored, opened, asked }: Rep
     const probes = {
       ...defined({ createWorld: clusters?.createWorld ?? breakpoint?.createWorld, sink: breakpoint?.onLine, callLog }),
       // A node that has kept a trial busy would do so again.
-      ...(stored?.events.some(({ name }) => name === stoppedNote) && { watchEvents: limitCost(noEffort).watch }),
+      ...(stored?.events.some(({ name }) => name === stoppedNote) && limitCost(noEffort).probes),
     };
     const { run, ...played } = await play({ store, file, options, probes, stored, check, log });
     ({ digest, differences } = played);

@@ -18,6 +18,7 @@ import {
   searchCoverageOf,
 } from '../../harness/core/search/coverage.ts';
 import type { ProgramCode } from '../../harness/core/search/reached-code.ts';
+import { describeCauses, partsOf } from '../../harness/core/search/time-spent.ts';
 import { type GrowthSample, noTrials } from '../../harness/core/search/trials.ts';
 import { coverageOfAssertions } from '../../harness/core/self-checks/verdicts.ts';
 import { groupsOf } from '../../harness/core/util/groups.ts';
@@ -37,6 +38,8 @@ export interface CoveragePage {
   /** With a table for each activity. The summary is empty if no site was seen. */
   readonly sites: { readonly summary: string; readonly tables: readonly CountTable[] };
   readonly code: readonly ProgramCode[];
+  /** Where the CPU time went, and a sentence for each poll or driver that took much of it. Only of a search in the simulator. */
+  readonly time: { readonly table: CountTable; readonly causes: readonly string[] } | undefined;
   /** What was checked and measured. */
   readonly remarks: readonly string[];
 }
@@ -100,6 +103,10 @@ export function coveragePage(finding: Finding, result: TestResult): CoveragePage
     ),
     sites: { summary: siteSummary(counts, search !== undefined, sites), tables: siteTables(sites) },
     code: codeOf(finding),
+    time: search?.time && {
+      table: tableOf('milliseconds of CPU time', partsOf(search.time)),
+      causes: describeCauses(search.time).map(sentence),
+    },
     remarks: checksOf(finding, result),
   };
 }

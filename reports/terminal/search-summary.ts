@@ -5,6 +5,7 @@ import { counted, formatCount } from '../../harness/core/measure/format.ts';
 import { describeCounts } from '../../harness/core/search/count-labels.ts';
 import { type Heading, itemsUnder, type SearchCoverage, searchCoverageOf } from '../../harness/core/search/coverage.ts';
 import { describeStepCounts } from '../../harness/core/search/step-counts.ts';
+import { describeTimeSpent } from '../../harness/core/search/time-spent.ts';
 import { describeTrials, inconclusiveText } from '../../harness/core/search/trials.ts';
 import { leftOutBy } from '../../harness/core/test/concerns.ts';
 import type { TestResult } from '../../targets/catalogue/results.ts';
@@ -30,6 +31,7 @@ export function searchSummary(result: TestResult, isVerbose: boolean): string[] 
     ...(outcome === 'PASS' ? ofPass : []),
     ...(outcome === 'FAIL' && search?.inconclusive ? [inconclusiveText(search)] : []),
     ...(isVerbose ? describeCounts(coverage) : []),
+    ...(isVerbose && search?.time !== undefined ? describeTimeSpent(search.time) : []),
   ].map(sentence);
 }
 

@@ -39,7 +39,7 @@ it('a trial that takes far more CPU time than its peers is stopped, and names th
     registries: combine([target]),
     watchEvents(node, number, watched) {
       if (watched.now() > 1e9) msPerCheck = 5000;
-      budget.watch(node, number, watched);
+      budget.probes.watchEvents(node, number, watched);
     },
   });
   expect([run.valid, run.history.faults.length]).toEqual(['unknown', 1]);

@@ -2,17 +2,8 @@
 import { createHash, createHmac } from 'node:crypto';
 import { createRequire } from 'node:module';
 import { type Config, defineConfig, type SystemContainer, type Target } from 'pitchpole';
-import { marks } from './marks.ts';
 
-export function only(target: Target): Config {
-  const mark = (line: string): void => void (process.env.MARKS && process.stdout.write(`${line}\n`));
-  const prepare: Target['prepare'] = async (...parameters) => {
-    await target.prepare?.(...parameters);
-    mark(marks.started);
-  };
-  mark(marks.loaded);
-  return defineConfig({ targets: [{ ...target, prepare }], builtIn: false, world: 'docker' });
-}
+export const only = (target: Target): Config => defineConfig({ targets: [target], builtIn: false, world: 'docker' });
 
 /** A node that runs the `start.sh` beside `config`. That folder is at `/etc/server`. */
 export const started =

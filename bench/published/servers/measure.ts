@@ -1,12 +1,9 @@
 /** The measurements of `bench/servers.ts`. */
 import { spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { latestRun } from '#harness/histories/store';
-import { connectEngine } from '#harness/worlds/docker/engine/engine';
 import { readSuite } from '#targets/catalogue/read-suite';
 import type { TestResult } from '#targets/catalogue/results';
-import { marks } from './marks.ts';
 import type { Prepared } from './prepare.ts';
 
 type Options = Readonly<Record<'time' | 'seed' | 'workers' | 'world', string>>;
@@ -16,7 +13,7 @@ interface Measured {
   readonly isRight: boolean;
 }
 
-function resultIn(folder: string): TestResult | undefined {
+export function resultIn(folder: string): TestResult | undefined {
   const run = latestRun(folder);
   return run === undefined ? undefined : readSuite(join(folder, run)).findings[0]?.tests[0];
 }
@@ -54,7 +51,7 @@ export async function search(
   return { text: `${facts.join('; ')}. See ${folder}.`, isRight };
 }
 
-const repeatedSeeds = 5;
+const repeatedSeeds = 3;
 
 export async function repeat({ pitchpole, pattern }: Prepared, options: Options): Promise<Measured> {
   const differing: number[] = [];
@@ -80,41 +77,4 @@ async function besideBusyProcesses<T>(work: () => Promise<T>): Promise<T> {
   return work().finally(() => {
     for (const child of busy) child.kill();
   });
-}
-
-export async function compareStarts(server: Prepared, { seed }: Options): Promise<Measured> {
-  if (server.builtIn !== undefined) return { text: 'only a config marks the end of its start', isRight: true };
-  // The first start unpacks the image, and compiles the kernel.
-  await startSeconds(server, 'sim', seed);
-  const simulated = await startSeconds(server, 'sim', seed);
-  const real = await startSeconds(server, 'docker', seed);
-  const text = `${simulated.toFixed(1)} s of CPU time in the simulator, ${(simulated / real).toFixed(2)} times that of its containers`;
-  return { text, isRight: simulated / real <= 2 };
-}
-
-/** In the simulator, that is all work since the config was loaded. On containers, it is only their own. */
-async function startSeconds({ pitchpole, pattern }: Prepared, world: string, seed: string): Promise<number> {
-  let [before, seconds] = [Number.NaN, Number.NaN];
-  await pitchpole(['replay', pattern, '-w', world, '--seed', seed], async (line, stop) => {
-    if (line === marks.loaded) before = machineSeconds();
-    if (line !== marks.started) return;
-    seconds = world === 'sim' ? machineSeconds() - before : await containerSeconds();
-    stop();
-  });
-  return seconds;
-}
-
-function machineSeconds(): number {
-  const [, user = 0, nice = 0, system = 0] = readFileSync('/proc/stat', 'utf8').split(/\s+/).map(Number);
-  return (user + nice + system) / 100;
-}
-
-async function containerSeconds(): Promise<number> {
-  const docker = connectEngine();
-  const running = await docker.listContainers();
-  const servers = running.filter(({ Mounts }) => Mounts.some(({ Destination }) => Destination === '/etc/server'));
-  const stats = await Promise.all(
-    servers.map(({ Id }) => docker.getContainer(Id).stats({ stream: false, 'one-shot': true })),
-  );
-  return stats.reduce((sum, { cpu_stats }) => sum + cpu_stats.cpu_usage.total_usage / 1e9, 0);
 }

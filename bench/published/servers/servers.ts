@@ -41,3 +41,9 @@ export const servers: Readonly<Record<string, Server>> = {
   vault: { ...conda('vault=2.0.1'), fails: /stale-read|lost-write|unavailable/ },
   zookeeper: { builtIn: ['zookeeper'] },
 };
+
+/** One of each known family, and Garage, which spends its time in SQLite. */
+export const timedServers = [
+  ...['postgres', 'mysql', 'redis-sentinel', 'mongodb', 'kafka', 'nats', 'rabbitmq', 'etcd', 'zookeeper', 'consul'],
+  'garage',
+];

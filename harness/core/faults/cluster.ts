@@ -294,6 +294,8 @@ export interface Cluster {
   readonly calls?: Calls;
   /** The stubs of outside providers, with the requests that they have received. Only present if the service has any. */
   readonly stubs?: Stubs;
+  /** Lets a simulated search say how much of its time a poll took. Call the result when the poll has its answer. */
+  readonly beginPoll?: (name: string) => () => void;
   /** Set if `inspect` gives the metric `progressMetric`. */
   readonly hasProgress?: true;
   /** Only present if the service has `upgrade` or `newMember`. */

@@ -38,8 +38,24 @@ export interface Fork {
   readonly salt: number;
 }
 
+/** The simulated program of the harness, the clients and the hooks. It is not a valid host name, so no service can have it. */
+export const clientsId = '(clients)';
+
 /** Is told of each event of a simulated program before it runs, with its number. It may end the run by throwing. */
-export type EventWatch = (node: NodeId, number: number, run: Pick<World, 'now'> & Pick<Recorder, 'soFar'>) => void;
+export type EventWatch = (node: NodeId, number: number, run: WatchedRun) => void;
+
+export interface WatchedRun extends Pick<World, 'now'>, Pick<Recorder, 'soFar'> {
+  /** Unlike `now`, it also advances while the programs start. */
+  sinceBoot(): Nanos;
+}
+
+/** Learns what the simulated programs work for. */
+export interface WorkWatch {
+  /** A poll, such as `assemble`, has been sent. Call the result when it has its answer. */
+  poll(name: string): () => void;
+  /** The running code has made a timer. Call the result, if any, whenever that fires. */
+  timer(repeats: boolean): (() => void) | undefined;
+}
 
 /** Gets a line for each system call and signal of one Linux program, masked. */
 export interface CallLog {
@@ -73,6 +89,7 @@ export interface TrialProbes {
   readonly callLog?: CallLog;
   readonly codeWatch?: CodeWatch;
   readonly watchEvents?: EventWatch;
+  readonly workWatch?: WorkWatch;
   /** Gets a function that returns the end of each node's output, masked. Nothing is written to a file. */
   readonly holdLogs?: (read: () => Readonly<Record<NodeId, string>>) => void;
 }

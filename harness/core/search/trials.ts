@@ -8,6 +8,7 @@ import { defined } from '../util/defined.ts';
 import { describeCoverage } from './count-labels.ts';
 import { addCoverage, missedGoals, type SearchCoverage } from './coverage.ts';
 import { concernsOfSteps, describeStepCounts } from './step-counts.ts';
+import { addTimeSpent, type TimeSpent } from './time-spent.ts';
 
 /** The totals of any number of trials. Nothing is kept per trial, so a long search needs no more memory. */
 export interface TrialTotals {
@@ -29,6 +30,8 @@ export interface TrialTotals {
   /** The length of all histories, on their own clocks. */
   readonly simulated: Nanos;
   readonly coverage: SearchCoverage;
+  /** Only of a search in the simulator. */
+  readonly time?: TimeSpent;
 }
 
 export interface SearchTotals extends TrialTotals {
@@ -75,6 +78,7 @@ export function addTrials(a: TrialTotals, b: TrialTotals): TrialTotals {
     simulated: a.simulated + b.simulated,
     coverage: addCoverage(a.coverage, b.coverage),
     ...defined({ whyInconclusive: a.whyInconclusive ?? b.whyInconclusive, doubt: a.doubt ?? b.doubt, untested }),
+    ...defined({ time: addTimeSpent(a.time, b.time) }),
     ...(caveats.length > 0 && { caveats }),
   };
 }

@@ -16,3 +16,9 @@ export function sourceOf(frame: string): { readonly file: string; readonly line:
   const [, file, line] = /^\s+at (?:.*? \(|async )?((?:file:|\/|\w:\\).*):(\d+):\d+\)?$/.exec(frame) ?? [];
   return file === undefined ? undefined : { file, line: Number(line) };
 }
+
+/** The installed package that a file belongs to. Undefined for the application's own files. */
+export function dependencyOf(path: string): { readonly name: string; readonly folder: string } | undefined {
+  const [folder, name] = /^.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path) ?? [];
+  return folder === undefined || name === undefined ? undefined : { name, folder };
+}

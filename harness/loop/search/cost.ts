@@ -7,9 +7,11 @@ import { episodesOf } from '../../core/measure/episodes.ts';
 import { formatDuration, percent } from '../../core/measure/format.ts';
 import { isOk } from '../../core/measure/outcomes.ts';
 import type { History, Nanos, NodeId } from '../../core/model/types.ts';
-import type { EventWatch } from '../../core/model/world.ts';
+import type { EventWatch, TrialProbes } from '../../core/model/world.ts';
+import type { TimeSpent } from '../../core/search/time-spent.ts';
 import { BusyNode } from '../../core/util/errors.ts';
 import { realMs, startCpuClock } from './cpu-time.ts';
+import { TimeLedger } from './time-ledger.ts';
 
 /** How far some trials have come together. A node that loops adds to neither number. */
 export interface Work {
@@ -26,7 +28,7 @@ export const workIn = (history: History): Work => ({
 export interface Effort extends Work {
   readonly trials: number;
   readonly cpuMs: number;
-  /** The part of `cpuMs` before the nodes were ready. */
+  /** The part of `cpuMs` before the first round. */
   readonly startMs: number;
   readonly simulated: Nanos;
 }
@@ -69,41 +71,38 @@ export function allowedMs(peers: Effort, { rounds, successes }: Work, startMs: n
 }
 
 export interface CostLimit {
-  /** @throws BusyNode if the trial must stop */
-  readonly watch: EventWatch;
+  /** `watchEvents` throws `BusyNode` if the trial must stop. */
+  readonly probes: Required<Pick<TrialProbes, 'watchEvents' | 'workWatch'>>;
   /** What the trial with this history has done and cost. */
-  effortOf(history: History): Effort;
+  measure(history: History): { readonly effort: Effort; readonly time: TimeSpent };
 }
 
 export function limitCost(peers: Effort, stuck?: StuckEvent, usedMs = startCpuClock()): CostLimit {
-  const msByNode = new Map<NodeId, number>();
-  let running: NodeId | undefined;
-  let [eventAt, checkedAt] = [realMs(), realMs()];
+  const ledger = new TimeLedger();
+  let checkedAt = realMs();
   let startMs: number | undefined;
-  const watch: EventWatch = (node, number, { now: simulatedNow, soFar }) => {
+  const watchEvents: EventWatch = (node, number, run) => {
     if (number === stuck?.number) throw new BusyNode(stuck.because, lookAtLog);
-    const now = realMs();
-    if (running !== undefined) msByNode.set(running, (msByNode.get(running) ?? 0) + now - eventAt);
-    running = node;
-    eventAt = now;
-    if (startMs === undefined && simulatedNow() > 0) startMs = usedMs();
+    const now = ledger.beginEvent(node, run);
+    if (startMs === undefined && run.now() > 0) startMs = usedMs();
     if (now - checkedAt < checkEveryMs) return;
     checkedAt = now;
     const used = usedMs();
-    if (used <= allowedMs(peers, workIn(soFar()), startMs)) return;
+    if (used <= allowedMs(peers, workIn(run.soFar()), startMs)) return;
     const usual = peers.trials === 0 ? '' : ` (other trials: ${formatDuration((1e6 * peers.cpuMs) / peers.trials)})`;
     const cost = `${formatDuration(1e6 * used)} of CPU time${usual}`;
-    throw new BusyNode(`${describeBusiest(msByNode)} of ${cost}.`, lookAtLog);
+    throw new BusyNode(`${describeBusiest(ledger.byProgram)} of ${cost}.`, lookAtLog);
   };
   return {
-    watch,
-    effortOf: (history) => ({
-      trials: 1,
-      cpuMs: usedMs(),
-      startMs: startMs ?? 0,
-      simulated: history.endedAt,
-      ...workIn(history),
-    }),
+    probes: { watchEvents, workWatch: ledger },
+    measure(history) {
+      const cpuMs = usedMs();
+      const time = ledger.divide(cpuMs);
+      return {
+        time,
+        effort: { trials: 1, cpuMs, startMs: time.starts, simulated: history.endedAt, ...workIn(history) },
+      };
+    },
   };
 }
 

@@ -12,9 +12,11 @@ import { hookFault } from '../../core/model/steps.ts';
 import type { History } from '../../core/model/types.ts';
 import { untestedOf } from '../../core/model/verdict.ts';
 import { addCoverage, searchCoverageOf } from '../../core/search/coverage.ts';
+import type { TimeSpent } from '../../core/search/time-spent.ts';
 import { noTrials, type TrialTotals } from '../../core/search/trials.ts';
 import { coverageOfAssertions } from '../../core/self-checks/verdicts.ts';
 import type { Concern } from '../../core/test/outcome.ts';
+import { defined } from '../../core/util/defined.ts';
 import { seedText } from '../../core/util/random.ts';
 import type { Execution } from '../workers/first-execution.ts';
 
@@ -26,9 +28,9 @@ export interface Trial extends Execution {
   readonly differs?: string;
 }
 
-export const trialOf = (run: RunResult, history: History): Trial => ({
+export const trialOf = (run: RunResult, history: History, time?: TimeSpent): Trial => ({
   run,
-  totals: totalsOf(run, history),
+  totals: { ...totalsOf(run, history), ...defined({ time }) },
   moves: [...new Set([...nemesesIn(history), ...episodesOf(history).map(({ kind }) => kind)])].sort().join(),
 });
 

@@ -124,13 +124,14 @@ async function executeTrial(
   const result = await runTest(
     { ...context, signal, isTimeUp, keepsStopped: isOfSearch(task) },
     { seed },
-    cost && { watchEvents: cost.watch, holdLogs, followsVerdict: peers.trials > 0, ...defined({ codeWatch }) },
+    cost && { ...cost.probes, holdLogs, followsVerdict: peers.trials > 0, ...defined({ codeWatch }) },
   );
   if ('kind' in result) return timeout?.aborted ? { kind: 'overdue' } : result;
   const { history, interrupted: _, ...run } = withFewAnomalies(result);
   const isPeer = run.hash !== undefined && run.valid !== 'unknown';
-  const effort = !isPeer ? undefined : cost?.effortOf(history);
-  const played = trialOf(run, history);
+  const measured = cost?.measure(history);
+  const effort = isPeer ? measured?.effort : undefined;
+  const played = trialOf(run, history, measured?.time);
   const mayBeStored = run.valid !== 'valid' || (worst !== undefined && recordsOf(run, worst).length > 0);
   const evidence = mayBeStored && { run: { ...run, history }, logs: readLogs() };
   const rounds = wasTimeUp ? storedRoundsOf(history) : undefined;

@@ -25,6 +25,7 @@ export async function startWorld({ config, secrets, roles, plan, header, recorde
     ...defined({ rules: scenario.rules, secrets, laterNemeses: scenario.steps?.nemeses }),
     ...defined({
       watchEvents: config.watchEvents,
+      workWatch: config.workWatch,
       holdLogs: config.holdLogs,
       callLog: config.callLog,
       codeWatch: config.codeWatch,

@@ -68,7 +68,9 @@ export function clientsOf(controls: StepControls, database: Database): Clients {
     return { action: 'add', input: ++lastValue, node: nodes[position % nodes.length] as NodeId };
   }
   async function askRole(node: NodeId): Promise<Operation> {
+    const endPoll = controls.cluster.beginPoll?.('`getRole`');
     const answer = await send({ action: 'getRole', input: null, node });
+    endPoll?.();
     if (answer.completion.output === 'leader') claiming.add(node);
     else claiming.delete(node);
     lastLeader = [...claiming].at(-1) ?? lastLeader;

@@ -2,6 +2,7 @@
 import type { SystemContainer } from '#harness/core/model/stack/container';
 import type { System } from '#harness/core/model/target';
 import type { Nanos, NodeId, VariantSettings } from '#harness/core/model/types';
+import type { WorkWatch } from '#harness/core/model/world';
 import type { Tasks } from '../tasks.ts';
 
 export interface StartUp {
@@ -12,6 +13,7 @@ export interface StartUp {
   readonly progress?: ((text: string) => void) | undefined;
   /** Called whenever a wait for a node succeeds, with the time since its start. */
   readonly onReady?: (node: NodeId, took: Nanos) => void;
+  readonly workWatch?: WorkWatch | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 

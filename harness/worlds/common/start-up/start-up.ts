@@ -1,8 +1,9 @@
 /** The start of a system, on containers and in the simulator: dependency order, readiness, and the forming of a cluster. */
 
+import { clamp } from 'es-toolkit';
 import { milliseconds, seconds } from '#harness/core/model/define';
 import { closedAddress } from '#harness/core/model/stack/closed-address';
-import type { NodeId } from '#harness/core/model/types';
+import type { Nanos, NodeId } from '#harness/core/model/types';
 import { errorMessage, Refusal } from '#harness/core/util/errors';
 import { assemblyError, exitError, interruptedError } from './errors.ts';
 import type { StartingNode, StartUp } from './model.ts';
@@ -10,6 +11,7 @@ import { createReadiness, hasFinished, type Readiness, readyTimeout, waitedFor }
 import { createPathCheck } from './wrong-path.ts';
 
 const assembleTimeout = seconds(10);
+const assemblePause = { least: milliseconds(100), most: seconds(2) };
 
 /**
  * Starts each node when those that it depends on are ready, and waits until all are ready. After a failure it starts no
@@ -63,11 +65,19 @@ export async function untilAssembled(parts: StartUp, nodes: readonly StartingNod
   const addressOf = (id: NodeId, port: number): string =>
     nodes.find((node) => node.id === id)?.addressOf(port) ?? closedAddress;
   const checkPath = createPathCheck(parts, 'inspect');
+  // In the simulator, waiting costs little, and each attempt may cost much.
+  const pauseAfter = (waited: Nanos): Nanos =>
+    clock.isSimulated ? clamp(waited / 2, assemblePause.least, assemblePause.most) : assemblePause.least;
   let reason = '';
-  for (const began = clock.now(); clock.now() - began < readyTimeout; await clock.sleep(milliseconds(100))) {
+  for (
+    const began = clock.now();
+    clock.now() - began < readyTimeout;
+    await clock.sleep(pauseAfter(clock.now() - began))
+  ) {
     const addresses = nodes.flatMap(({ id, isHelper, mainPort }) =>
       isHelper || mainPort === undefined ? [] : [[id, addressOf(id, mainPort)]],
     );
+    const endPoll = parts.workWatch?.poll('`assemble`');
     try {
       const attempt = target.system.assemble(Object.fromEntries(addresses), variant, addressOf);
       const proof = await clock.within(assembleTimeout, attempt);
@@ -77,6 +87,8 @@ export async function untilAssembled(parts: StartUp, nodes: readonly StartingNod
       if (error instanceof Refusal) throw error;
       checkPath(error);
       reason = errorMessage(error);
+    } finally {
+      endPoll?.();
     }
     await checkAlive(parts, nodes);
     if (signal?.aborted === true) throw interruptedError(`the nodes of \`${target.name}\` formed a cluster`);

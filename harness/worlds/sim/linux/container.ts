@@ -5,7 +5,7 @@
 
 import { constants } from 'node:os';
 import { StringDecoder } from 'node:string_decoder';
-import { sumBy } from 'es-toolkit';
+import { clamp, sumBy } from 'es-toolkit';
 import { milliseconds, seconds } from '#harness/core/model/define';
 import { assert, HarnessError } from '#harness/core/util/errors';
 import { StoppedCall } from '../node/fs/stopped-call.ts';
@@ -20,6 +20,7 @@ import { Breakpoints } from './coverage/breakpoints.ts';
 import { Locks } from './files/locks.ts';
 import { Mappings } from './files/mappings.ts';
 import { OpenFiles } from './files/open-files.ts';
+import { Permits } from './files/permits.ts';
 import { startWriteBack } from './files/write-back.ts';
 import { Gaps } from './gaps.ts';
 import { explainHalt, Halt } from './halts.ts';
@@ -38,7 +39,8 @@ import { callNames } from './x86-64.ts';
 const mainProcess = 7;
 const checkProcess = 6;
 
-const checkInterval = milliseconds(500);
+/** A check may start a JVM, so the pause grows with the time since the start. */
+const checkPause = { least: milliseconds(500), most: seconds(4) };
 const checkTimeout = seconds(30);
 
 /**
@@ -71,6 +73,7 @@ export class Container implements RunningProgram {
   private readonly decoders = { stdout: new StringDecoder(), stderr: new StringDecoder() };
   private readonly postRun: (value: undefined) => void;
   private readonly receive: ((text: string) => void) | undefined;
+  private readonly startedAt: number;
   private isRunPosted = false;
   private deadline = noDeadline;
   /** The clocks at the last event. A paused program knows nothing of the time since then. */
@@ -79,6 +82,7 @@ export class Container implements RunningProgram {
   private captured: string | undefined;
   private cancelTimer: Cancel | undefined;
   private cancelCheckTimeout: Cancel | undefined;
+  private endCheck: (() => void) | undefined;
 
   /** @param receive gets the standard output in place of the log. The program then has an input. */
   constructor(
@@ -104,10 +108,12 @@ export class Container implements RunningProgram {
     };
     const gaps = new Gaps(machine, options.ignoredGaps ?? []);
     this.machine = machine;
+    this.startedAt = machine.clock.monotonic();
     this.system = {
       ...parts,
       link,
       locks,
+      permits: new Permits(link, machine, locks),
       files,
       mappings: new Mappings(files),
       processes: this.byId,
@@ -213,7 +219,9 @@ export class Container implements RunningProgram {
     const { machine, options, post } = this.system;
     const { healthCheck } = options;
     if (healthCheck === undefined) return;
-    machine.after(checkInterval, () => {
+    const waited = machine.clock.monotonic() - this.startedAt;
+    machine.after(clamp(waited / 4, checkPause.least, checkPause.most), () => {
+      this.endCheck = machine.workWatch?.poll('of the health checks');
       this.start(checkProcess, healthCheck);
       this.cancelCheckTimeout = machine.after(checkTimeout, () =>
         post('signal', [checkProcess, constants.signals.SIGKILL]),
@@ -236,8 +244,9 @@ export class Container implements RunningProgram {
 
   /** Returns when the kernel wants to run again, unless the program has ended. */
   private runAt(monotonic: number, wall: number): number | undefined {
-    const { machine, link } = this.system;
+    const { machine, link, permits } = this.system;
     this.clocks = { monotonic, wall };
+    permits.beginEvent();
     link.add('run', [monotonic, wall]);
     for (let question = link.exchange(); machine.isAlive(); question = link.exchange()) {
       if (question.type === 'idle') return question.values[0];
@@ -286,14 +295,16 @@ export class Container implements RunningProgram {
 
   private answer(question: Notice): Reply {
     const { system } = this;
-    const { type, values, bytes } = question;
+    const { type, values } = question;
     switch (type) {
       case 'call':
+      case 'called':
         return performCall(new Call(system, this.processOf(values[1]), question));
       case 'read':
         return read(system, values);
       case 'write':
-        return write(system, values, bytes);
+      case 'wrote':
+        return write(system, question);
       case 'connect':
         return this.sockets.connect(values);
       case 'load':
@@ -314,6 +325,12 @@ export class Container implements RunningProgram {
     switch (notice.type) {
       case 'print':
         this.print(values[0] === 1 ? 'stdout' : 'stderr', bytes);
+        break;
+      case 'called':
+      case 'wrote':
+        // Such as a write past the largest size of a file.
+        if (this.replyTo(notice) !== (notice.type === 'wrote' ? bytes.length : 0))
+          machine.lack('the failure of a call that did not wait for its answer');
         break;
       case 'file-closed':
         locks.releaseAll(files.get(values[0]).inode, values[1]);
@@ -372,6 +389,7 @@ export class Container implements RunningProgram {
     link.reap();
     if (id === checkProcess) {
       this.cancelCheckTimeout?.();
+      this.endCheck?.();
       this.isHealthy = status === 0;
       if (!this.isHealthy) this.scheduleHealthCheck();
     } else if (id === mainProcess && this.captured === undefined) {

@@ -1,5 +1,6 @@
 /** What a Linux program is started with: the settings of its container, completed by those of its image. */
 import type { CodeWatch } from '#harness/core/model/world';
+import type { SavedStart, StartSaver } from './first-start/saved-start.ts';
 import type { Layer } from './image/layer.ts';
 
 export interface LinuxOptions {
@@ -24,6 +25,10 @@ export interface LinuxOptions {
   /** Gets a line for each system call, signal and exit. That slows the run down, but does not change it. */
   readonly logCall?: ((line: string) => void) | undefined;
   readonly codeWatch?: CodeWatch | undefined;
+  /** Takes the place of the first start. */
+  readonly savedStart?: SavedStart | undefined;
+  /** Only in a rehearsal. */
+  readonly startSaver?: StartSaver;
 }
 
 export interface LayerMount {

@@ -48,7 +48,8 @@ export async function linuxProgram(first: LinuxOptions): Promise<LinuxProgram> {
       cpus ??= machine.random.pick(cpuCounts);
       if (isRecreated && options.changesHostname)
         options = { ...options, hostname: `c${machine.random.int(0, 999_999_999)}` };
-      tree ??= new Tree(machine, options, cpus);
+      if (machine.incarnation > 1) options = { ...options, savedStart: undefined };
+      tree ??= new Tree(machine, options, cpus, options.savedStart?.tree);
       tree.attach(machine, options, cpus, isRecreated);
       isRecreated = false;
       container = new Container({ machine, options, tree, cpus }, host, receive);

@@ -7,6 +7,7 @@ import type { Inode } from './files/inode.ts';
 import type { Locks } from './files/locks.ts';
 import type { Mappings } from './files/mappings.ts';
 import type { OpenFiles } from './files/open-files.ts';
+import type { Permits } from './files/permits.ts';
 import type { Tree } from './files/tree.ts';
 import type { Gaps } from './gaps.ts';
 import type { Link } from './link/link.ts';
@@ -25,6 +26,7 @@ export interface System {
   readonly files: OpenFiles;
   readonly mappings: Mappings;
   readonly locks: Locks;
+  readonly permits: Permits;
   /** Only in a trial of a search. */
   readonly breakpoints: Breakpoints | undefined;
   readonly processes: ReadonlyMap<number, Process>;

@@ -57,7 +57,7 @@ export interface NodeProcess {
 /** The part of a process that timers, clocks and randomness need. `loadLibrary` provides it for the node of a mechanism. */
 export interface Runtime
   extends Pick<NodeProcess, 'process' | 'createHandle' | 'bind' | 'defer' | 'refuse' | 'builtin'> {
-  readonly machine: Pick<Machine, 'after' | 'waitFor' | 'random'>;
+  readonly machine: Pick<Machine, 'after' | 'waitFor' | 'random' | 'workWatch'>;
   readonly clock: Pick<ProcessClock, 'startedAtMs' | 'nowMs' | 'monotonic' | 'uptime'>;
 }
 

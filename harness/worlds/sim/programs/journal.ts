@@ -1,5 +1,6 @@
 /** Adds the events of a run to its hash, and describes them for a listener that compares two runs. */
 import type { Nanos, NodeId } from '#harness/core/model/types';
+import { clientsId } from '#harness/core/model/world';
 import { checksumBytes, checksumText, type EventCode, eventCode, type Fingerprint } from '../fingerprint.ts';
 import type { Scheduler } from '../scheduler.ts';
 
@@ -27,9 +28,6 @@ export interface Journal {
   /** Hashes how an operation has ended, in place of the bytes that its client has exchanged. */
   completed(at: Place, index: number, completion: string): void;
 }
-
-/** Not a valid host name, so no service can have it. */
-export const clientsId = '(clients)';
 
 /** @param hashesClientBytes if not, only their number counts */
 export const createJournal = (

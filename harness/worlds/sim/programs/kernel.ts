@@ -1,5 +1,6 @@
 /** What all simulated machines of a run share: time, the event loop, the network and the hash. */
 import type { NodeId } from '#harness/core/model/types';
+import type { WorkWatch } from '#harness/core/model/world';
 import { defined } from '#harness/core/util/defined';
 import { createForkingRandom, type Random } from '#harness/core/util/random';
 import { createClock } from '../clock.ts';
@@ -23,6 +24,7 @@ export interface KernelOptions extends SimOptions {
    * of the clients' bytes, because a driver such as MongoDB's numbers its requests with a counter that outlives a run. Default: false.
    */
   readonly runsLinuxPrograms?: boolean;
+  readonly workWatch?: WorkWatch;
 }
 
 export interface HostSettings {
@@ -44,6 +46,7 @@ export interface Kernel {
   readonly fingerprint: Fingerprint;
   readonly journal: Journal;
   readonly random: Random;
+  readonly workWatch: WorkWatch | undefined;
   /** Each is told of every line that a machine prints. */
   readonly lineListeners: Set<(node: NodeId, text: string) => void>;
   /** Reseeds all random streams. */
@@ -73,6 +76,7 @@ export function createKernel(options: KernelOptions, maxHosts: number): Kernel {
     fingerprint,
     journal: createJournal(scheduler, fingerprint, options.onEvent, options.runsLinuxPrograms !== true),
     random,
+    workWatch: options.workWatch,
     lineListeners: new Set(),
     fork,
     addHost({ id, program, observer, aliases = [], hasExactClock = false, limits = noLimits }) {

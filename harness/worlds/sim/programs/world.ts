@@ -58,7 +58,7 @@ export async function createProgramWorld(
   const { scheduler, loop } = kernel;
   const clients = createClients(kernel, deployment.clients);
   const { watchEvents } = options;
-  const watched = { now: clients.now, soFar: recorder.soFar };
+  const watched = { now: clients.now, sinceBoot: () => scheduler.now, soFar: recorder.soFar };
   loop.watch = watchEvents && ((node, number) => watchEvents(node, number, watched));
   const logs = createLogs(options, deployment, clients);
   const noteClientError = noteClientErrors(options, clients.now, logs.mask);
@@ -169,7 +169,8 @@ async function boot(
   const { target, variant, recorder, startJitter = startJitterDefault } = options;
   checkStartOrder(target.name, new Map(services.map(({ id, setting }) => [id, setting.after ?? []])));
   const { kernel } = clients.host;
-  const parts = { target, variant, tasks, clock: { ...clients, isSimulated: true, now: () => kernel.scheduler.now } };
+  const clock = { ...clients, isSimulated: true, now: () => kernel.scheduler.now };
+  const parts = { target, variant, tasks, clock, workWatch: kernel.workWatch };
   const random = kernel.random.split('start');
   const afterJitter = (service: Service) => clients.sleep(random.unit() * startJitter).then(() => service);
   await startAll(parts, new Map(services.map((service) => [service.id, afterJitter(service)])));

@@ -13,7 +13,7 @@ import { ReachedCode } from '../reached-code.ts';
 const openRows = 12;
 
 export function Coverage({ coverage }: { coverage: CoveragePage }): unknown {
-  const { totals, clock, plots, tables, sites, code, remarks } = coverage;
+  const { totals, clock, plots, tables, sites, code, time, remarks } = coverage;
   const mostTries = Math.max(...sites.tables.flatMap(({ rows }) => rows.map(([, count]) => count)));
   return html`<dl class="totals">${totals.map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
     ${plots.length > 0 && html`<div class="plots">${plots.map(plotOf)}</div><p class="hint">${clock}</p>`}
@@ -24,6 +24,11 @@ export function Coverage({ coverage }: { coverage: CoveragePage }): unknown {
         <div class="counts sites">${sites.tables.map((table) => tableOf(table, mostTries))}</div>`
     }
     <${ReachedCode} programs=${code} />
+    ${
+      time &&
+      html`<h2>Where the time went</h2><div class="counts">${tableOf(time.table)}</div>
+        ${time.causes.map((cause) => html`<p>${withCode(cause)}</p>`)}`
+    }
     ${remarks.length > 0 && html`<h2>Checks and measurements</h2><ul>${remarks.map((remark) => html`<li>${withCode(remark)}</li>`)}</ul>`}`;
 }
 

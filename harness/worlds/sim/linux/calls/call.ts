@@ -27,25 +27,25 @@ export type Reply =
 export type Handlers = Readonly<Record<string, (call: Call) => Reply>>;
 
 const maxPathSize = 4096;
-/**
- * In the bytes of a call, after its arguments: the position of a path that the kernel has included or -1, and that
- * path.
- */
-const [includedPosition, includedPath] = [48, 56];
+/** In the bytes of a call, after its arguments: the position of one whose bytes the kernel has included or -1, and those bytes. */
+const [includedPosition, includedBytes] = [48, 56];
 
 export class Call implements Caller {
   readonly system: System;
   readonly process: Process;
   readonly number: number;
   readonly thread: number;
+  /** The program has gone on, as if it had succeeded. */
+  readonly isDeferred: boolean;
   private readonly handles: readonly number[];
   private readonly args: Buffer;
 
-  constructor(system: System, process: Process, { values, bytes }: Notice) {
+  constructor(system: System, process: Process, { type, values, bytes }: Notice) {
     this.system = system;
     this.process = process;
     this.number = values[0];
     this.thread = values[2];
+    this.isDeferred = type === 'called';
     this.handles = values.slice(3);
     this.args = Buffer.from(bytes);
   }
@@ -59,12 +59,12 @@ export class Call implements Caller {
   }
 
   bytes(index: number, size: number): Buffer {
-    return this.peek(this.long(index), size);
+    return this.included(index) ?? this.peek(this.long(index), size);
   }
 
   text(index: number): string {
-    const included = this.args.subarray(includedPath);
-    if (this.args.readInt32LE(includedPosition) === index && isUtf8(included)) return included.toString();
+    const included = this.included(index);
+    if (included !== undefined && isUtf8(included)) return included.toString();
     return this.peekText(this.long(index), maxPathSize);
   }
 
@@ -120,6 +120,10 @@ export class Call implements Caller {
 
   poke(address: number, bytes: Uint8Array): void {
     this.system.link.perform('poke', [address], bytes);
+  }
+
+  private included(index: number): Buffer | undefined {
+    return this.args.readInt32LE(includedPosition) === index ? this.args.subarray(includedBytes) : undefined;
   }
 
   private folder(index: number): Inode {

@@ -88,7 +88,7 @@ function lockedFile(call: Call): OpenFile {
 
 /** Linux does not promise to detect a deadlock, and here the processes in one wait for ever. */
 function lockRecord(call: Call, { action, owner }: LockCommand): Reply {
-  const { locks } = call.system;
+  const { locks, permits } = call.system;
   const request = call.bytes(2, 32);
   const [type, length] = [request.readUInt16LE(0), longAt(request, 16)];
   // Programs try these on their standard input, to learn whether the kernel has the command. No exclusive lock can be in their way.
@@ -111,7 +111,10 @@ function lockRecord(call: Call, { action, owner }: LockCommand): Reply {
     return 0;
   }
   if (!(lock.isExclusive ? canWrite(file) : canRead(file))) throw new Errno('EBADF');
-  if (locks.acquire(file.inode, lock)) return 0;
+  if (locks.acquire(file.inode, lock)) {
+    if (!call.isDeferred) permits.locked(file.inode, lock.owner);
+    return 0;
+  }
   if (action === 'try') throw new Errno('EAGAIN');
   return 'retry';
 }

@@ -10,6 +10,7 @@ import { withJvmFlag } from '../elf/jvm.ts';
 import { type Binary, type Launch, loadProgram } from '../elf/load.ts';
 import type { Inode } from '../files/inode.ts';
 import { existing, lookUp } from '../files/lookup.ts';
+import { resume } from '../first-start/saved-start.ts';
 import { pageSize } from '../x86-64.ts';
 import type { Call, Caller, Handlers, Reply } from './call.ts';
 import { resetIdentity } from './identity.ts';
@@ -40,7 +41,11 @@ export const candidatesFor = (name: string, { PATH = '' }: Readonly<Record<strin
 /** Runs the arguments of a process that the simulator has started, in the container's environment. */
 export function startCommand(caller: Caller): Reply {
   const { options, machine } = caller.system;
-  const { args } = caller.process;
+  const { args, isOfHealthCheck } = caller.process;
+  if (options.savedStart !== undefined && !isOfHealthCheck) {
+    const saved = resume(caller, options.savedStart);
+    return execute(caller, saved.path, saved.args, saved.environment);
+  }
   const variables = {
     HOSTNAME: options.hostname ?? machine.id,
     ...assertionVariables(options.environment),
@@ -86,6 +91,7 @@ function execute(
   }
   // A script gives the process its own name, and not that of its interpreter.
   caller.process.name = Buffer.from(basename(path)).toString('utf8', 0, maxNameSize);
+  if (depth === 0) caller.system.options.startSaver?.executed(caller, { path, args, environment });
   return 0;
 }
 

@@ -75,6 +75,7 @@ export function mapFile(
   }
   // Reading from a mapping needs no system call.
   machine.spared.read(inode.content, offset, size);
+  system.permits.mapped(inode);
   inode.memory ??= new FileMemory(link, inode, (bytes) => machine.limits.hasSpace(bytes, otherFilesOf(system)));
   return link.perform('map', [address, size, protection, flags, inode.memory.kernelDescriptor, offset]).values[0];
 }

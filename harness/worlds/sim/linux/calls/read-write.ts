@@ -7,7 +7,7 @@ import type { Inode } from '../files/inode.ts';
 import { existing } from '../files/lookup.ts';
 import { canWrite, type OpenFile } from '../files/open-files.ts';
 import { otherFilesOf } from '../files/other-files.ts';
-import type { Values } from '../link/protocol.ts';
+import type { Notice, Values } from '../link/protocol.ts';
 import { randomBytes, type System } from '../system.ts';
 import { Open } from '../x86-64.ts';
 import type { Call, Handlers, Reply } from './call.ts';
@@ -18,8 +18,6 @@ const Allocate = { keepSize: 1, punchHole: 2, zeroRange: 16 };
 const maxRandomBytes = 2 ** 25;
 /** The generator is always ready, so none of them has an effect. */
 const randomFlags = 7;
-const syncRangeFlags = 7;
-const lastAdvice = 5;
 
 export const contentCalls: Handlers = {
   lseek(call) {
@@ -45,11 +43,11 @@ export const contentCalls: Handlers = {
   fdatasync: syncFile,
   sync: syncAll,
   syncfs: (call) => (call.system.tree.isData(call.inode(0).lastPath) ? syncAll(call) : 0),
-  // It does not flush the drive's cache, so it makes nothing durable.
-  sync_file_range: (call) => hint(call, call.long(1) >= 0 && call.long(2) >= 0 && !(call.int(3) & ~syncRangeFlags)),
-  // These only affect speed, with one exception: after a failed sync, dropping the cache does not show the older data.
-  fadvise64: (call) => hint(call, call.long(2) >= 0 && call.int(3) >= 0 && call.int(3) <= lastAdvice),
-  readahead: (call) => hint(call, isFile(call.file(0).inode)),
+  // It only affects speed.
+  readahead(call) {
+    if (!isFile(call.file(0).inode)) throw new Errno('EINVAL');
+    return 0;
+  },
   getrandom(call) {
     if (call.int(2) & ~randomFlags) throw new Errno('EINVAL');
     const bytes = randomBytes(call.system.machine.random, Math.min(call.long(1), maxRandomBytes));
@@ -73,7 +71,8 @@ export function read({ files, machine }: System, [handle, offset, size, keepsPos
   return { result: bytes.length, address: 0, bytes };
 }
 
-export function write(system: System, [handle, offset, flags, thread]: Values, bytes: Uint8Array): Reply {
+export function write(system: System, { type, values, bytes }: Notice): Reply {
+  const [handle, offset, flags, thread] = values;
   const file = system.files.get(handle);
   const { inode } = file;
   if (inode.original.device === 'full') throw new Errno('ENOSPC');
@@ -87,8 +86,9 @@ export function write(system: System, [handle, offset, flags, thread]: Values, b
   requireAlignment(flags, start, bytes.length);
   const written = writeContent(system, inode, start, bytes);
   if (offset === ownPosition) file.position = start + written;
-  if (!(flags & Open.dataSync)) return written;
-  return syncContents(system, [{ inode, range: pagesOf(start, written) }], thread, written);
+  if (flags & Open.dataSync) return syncContents(system, [{ inode, range: pagesOf(start, written) }], thread, written);
+  if (type === 'write') system.permits.wrote(inode);
+  return written;
 }
 
 /** The alignment that the program's buffer needs depends on the drive, so that is not checked. */
@@ -147,10 +147,4 @@ function syncAll({ system, thread }: Call): Reply {
     inodes.map((inode) => ({ inode })),
     thread,
   );
-}
-
-function hint(call: Call, isValid: boolean): Reply {
-  call.file(0, 'ESPIPE');
-  if (!isValid) throw new Errno('EINVAL');
-  return 0;
 }

@@ -61,6 +61,7 @@ const handlers: Handlers = {
 
 export function performCall(call: Call): Reply {
   const name = callNames.get(call.number) ?? `${call.number}`;
+  call.system.options.startSaver?.called(call);
   try {
     const handler = handlers[name];
     if (handler === undefined) throw new Missing('ENOSYS');

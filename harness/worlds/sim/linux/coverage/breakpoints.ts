@@ -3,16 +3,13 @@ import { sum } from 'es-toolkit';
 import type { CodeWatch, ProgramFile } from '#harness/core/model/world';
 import type { Inode } from '../files/inode.ts';
 import type { Link } from '../link/link.ts';
-import { pageSize } from '../x86-64.ts';
-import { functionsOf, keyOf } from './functions.ts';
+import { keyOf } from './functions.ts';
+import { sitesToWatch, type WatchedSites } from './sites.ts';
 
 interface Watched {
   readonly program: ProgramFile;
   readonly firstFlag: number;
-  /** The numbers of the functions at each address, in ascending order of the addresses. */
-  readonly sites: ReadonlyMap<number, readonly number[]>;
-  /** The size of the pages that have a breakpoint. */
-  readonly bytes: number;
+  readonly sites: WatchedSites;
   serves: boolean;
 }
 
@@ -38,10 +35,10 @@ export class Breakpoints {
     const earlier = this.programs.get(keyOf(program));
     const watched = earlier ?? this.add(program);
     this.byProcess.set(process, watched);
-    this.copied.set(process, watched.bytes);
-    if (watched.sites.size === 0) return;
+    this.copied.set(process, watched.sites.bytes);
+    if (watched.sites.addresses.length === 0) return;
     // The kernel keeps the list for the program's next process.
-    const addresses = Uint32Array.from(earlier === undefined ? watched.sites.keys() : []);
+    const addresses = earlier === undefined ? watched.sites.addresses : new Uint32Array();
     this.link.perform('breakpoints', [base, watched.firstFlag], new Uint8Array(addresses.buffer));
   }
 
@@ -70,34 +67,15 @@ export class Breakpoints {
   report(): void {
     const flags = this.link.reachedFlags(this.flagCount);
     for (const { program, firstFlag, sites, serves } of this.programs.values()) {
-      const functions = [...sites.values()].filter((_, index) => flags[firstFlag + index] === 1).flat();
-      this.watch.add({ program, serves, functions });
+      this.watch.add({ program, serves, functions: sites.functionsAt(flags.subarray(firstFlag)) });
     }
   }
 
   private add(program: ProgramFile): Watched {
-    const reached = this.watch.reachedIn(program);
-    const sites = new Map<number, number[]>();
-    for (const [address, number] of sitesOf(program)) {
-      if (!reached.has(number)) sites.set(address, [...(sites.get(address) ?? []), number]);
-    }
-    const pages = new Set([...sites.keys()].map((address) => Math.floor(address / pageSize)));
-    const watched = { program, firstFlag: this.flagCount, sites, bytes: pages.size * pageSize, serves: false };
-    this.flagCount += sites.size;
+    const sites = sitesToWatch(program, this.watch.reachedIn(program));
+    const watched = { program, firstFlag: this.flagCount, sites, serves: false };
+    this.flagCount += sites.addresses.length;
     this.programs.set(keyOf(program), watched);
     return watched;
   }
-}
-
-type Site = readonly [address: number, functionNumber: number];
-
-const sorted = new WeakMap<object, readonly Site[]>();
-
-function sitesOf(program: ProgramFile): readonly Site[] {
-  const { functions } = functionsOf(program);
-  const sites =
-    sorted.get(functions) ??
-    functions.flatMap((one, number) => one.sites.map((address): Site => [address, number])).sort(([a], [b]) => a - b);
-  sorted.set(functions, sites);
-  return sites;
 }

@@ -55,6 +55,13 @@ export class Inode {
     this.changed = this.modified;
   }
 
+  /** With its number and attributes, but without its content. */
+  copy(original = this.original): Inode {
+    const { mode, uid, gid, accessed, modified, changed, isChanged, isAppendedTo, attributes } = this;
+    const fields = { mode, uid, gid, accessed, modified, changed, isChanged, isAppendedTo, attributes };
+    return Object.assign(new Inode(this.number, this.lastPath, original), fields);
+  }
+
   size(): number {
     if (isFolder(this)) return pageSize;
     if (this.target !== undefined) return Buffer.byteLength(this.target);

@@ -20,6 +20,11 @@ export class Locks {
     );
   }
 
+  /** Whether another one has a record lock anywhere in the file. */
+  hasOtherOwner(inode: Inode, owner: Lock['owner']): boolean {
+    return this.on(inode).some((held) => held.kind === 'record' && held.owner !== owner);
+  }
+
   /** Replaces the owner's locks in the range. Returns false if another owner's lock is in the way. */
   acquire(inode: Inode, wanted: Lock): boolean {
     if (this.findConflict(inode, wanted) !== undefined) return false;

@@ -9,6 +9,7 @@
 import { basename, dirname } from 'node:path';
 import { createDisk, type SimDisk } from '../../disk/disk.ts';
 import type { FileContent } from '../../disk/file-content.ts';
+import type { SparseBytes } from '../../disk/sparse-bytes.ts';
 import { isWithin } from '../../node/fs/paths.ts';
 import { passCrashPoint } from '../../node/fs/stopped-call.ts';
 import { diskDefaults } from '../../options.ts';
@@ -35,6 +36,20 @@ const layersOf = (
     [workingFolder, dataFolder ?? '/'],
   );
 
+/** How a container's files differ from its layers. Nothing changes it, so many runs can begin with it. */
+export interface SavedTree {
+  readonly stored: readonly SavedFile[];
+  readonly originals: readonly (readonly [path: string, inode: Inode | undefined])[];
+  readonly lastNumber: number;
+}
+
+interface SavedFile {
+  /** Several for hard links. */
+  readonly paths: readonly string[];
+  readonly inode: Inode;
+  readonly bytes: SparseBytes;
+}
+
 export class Tree {
   readonly dataFolder: string | undefined;
   private machine: Machine;
@@ -48,7 +63,7 @@ export class Tree {
   private lastNumber = 1;
   private lossesAtStart = 0;
 
-  constructor(machine: Machine, options: LinuxOptions, cpus: number) {
+  constructor(machine: Machine, options: LinuxOptions, cpus: number, saved?: SavedTree) {
     const { dataFolder, workingFolder } = options;
     this.machine = machine;
     this.layers = layersOf(machine, options, cpus);
@@ -56,8 +71,44 @@ export class Tree {
     this.otherDisk = createDisk(createScheduler(), machine.random.split('other files'), diskDefaults);
     this.startFolder = this.layers.realPath(workingFolder);
     this.dataFolder = dataFolder && this.layers.realPath(dataFolder);
-    if (this.dataFolder !== undefined) this.storeChildren(this.dataFolder);
+    if (saved !== undefined) this.restore(saved);
+    else if (this.dataFolder !== undefined) this.storeChildren(this.dataFolder);
     machine.disk.settleDirectory();
+  }
+
+  /** No file may be open. */
+  save(): SavedTree {
+    const paths = [...this.machine.disk.list(), ...this.otherDisk.list()];
+    const byContent = Map.groupBy(paths, (path) => this.diskOf(path).find(path) as FileContent);
+    return {
+      stored: [...byContent].map(([content, own]) => ({
+        paths: own,
+        inode: (this.stored.get(content) as Inode).copy(),
+        bytes: content.snapshot(),
+      })),
+      originals: [...this.originals].map(([path, inode]) => [path, inode?.copy()]),
+      lastNumber: this.lastNumber,
+    };
+  }
+
+  private restore({ stored, originals, lastNumber }: SavedTree): void {
+    for (const { paths, inode: model, bytes } of stored) {
+      const [path = '', ...links] = paths;
+      const disk = this.diskOf(path);
+      disk.write(path, 0, new Uint8Array());
+      for (const link of links) disk.link(path, link);
+      const inode = model.copy();
+      inode.content = disk.find(path) as FileContent;
+      inode.content.restore(bytes);
+      this.stored.set(inode.content, inode);
+    }
+    for (const [path, inode] of originals) {
+      // The files that describe the machine depend on the run.
+      const entry = this.layers.find(path);
+      if (entry !== undefined) this.originals.set(path, inode?.copy(entry));
+    }
+    this.otherDisk.settleDirectory();
+    this.lastNumber = lastNumber;
   }
 
   /**

@@ -33,27 +33,33 @@ export function lacksLinux(what: string): boolean {
   }
 }
 
-/** Starts a case on the machine `n1`, in `/data`. With `LOG_CALLS=1`, its system calls are printed. */
+/** The container of a case, which runs in `/data`. With `LOG_CALLS=1`, its system calls are printed. */
+export const optionsOfCase = async (
+  words: readonly string[],
+  options: Partial<LinuxOptions> = {},
+): Promise<LinuxOptions> => ({
+  command: ['/app/cases', ...words],
+  environment: {},
+  workingFolder: '/data',
+  dataFolder: '/data',
+  uid: 0,
+  gid: 0,
+  ...(process.env.LOG_CALLS && { logCall: (line: string) => process.stderr.write(`${line}\n`) }),
+  ...options,
+  mounts: [
+    { at: '/', layer: emptyRoot, isReadOnly: false },
+    { at: '/app', layer: await hostLayer(await buildCases()), isReadOnly: true },
+    ...(options.mounts ?? []),
+  ],
+});
+
+/** Starts a case on the machine `n1`. */
 export async function startCase(
   words: readonly string[],
   { limits, ...options }: Partial<LinuxOptions> & Pick<HostSettings, 'limits'> = {},
   seed = 1,
 ): Promise<Bed> {
-  const program = await linuxProgram({
-    command: ['/app/cases', ...words],
-    environment: {},
-    workingFolder: '/data',
-    dataFolder: '/data',
-    uid: 0,
-    gid: 0,
-    ...(process.env.LOG_CALLS && { logCall: (line: string) => process.stderr.write(`${line}\n`) }),
-    ...options,
-    mounts: [
-      { at: '/', layer: emptyRoot, isReadOnly: false },
-      { at: '/app', layer: await hostLayer(await buildCases()), isReadOnly: true },
-      ...(options.mounts ?? []),
-    ],
-  });
+  const program = await linuxProgram(await optionsOfCase(words, options));
   const bed = createBed({ seed, limits });
   onTestFinished(bed.close);
   bed.add('n1', program);

@@ -3,9 +3,10 @@
  * packages then use JavaScript. A package that cannot do without it is loaded again, with a stand-in that is refused when it is called.
  */
 import { SimulationRefusal } from '#harness/core/util/errors';
+import { dependencyOf } from '#harness/core/util/stack';
 import type { Loader } from './loader.ts';
 import { loadNative } from './native.ts';
-import { dependencyOf, type Package } from './packages.ts';
+import type { Package } from './packages.ts';
 
 /** These only compute. They get their salt from `node:crypto`. */
 const allowedByDefault = ['bcrypt', 'argon2'];

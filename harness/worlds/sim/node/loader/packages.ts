@@ -81,12 +81,6 @@ export function packageOf(files: ModuleFiles, folder: string): Package | undefin
 
 export const isDependency = (path: string): boolean => path.includes(`${sep}node_modules${sep}`);
 
-/** The installed package that a file belongs to. Undefined for the application's own files. */
-export function dependencyOf(path: string): { readonly name: string; readonly folder: string } | undefined {
-  const [folder, name] = /^.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path) ?? [];
-  return folder === undefined || name === undefined ? undefined : { name, folder };
-}
-
 export const isTypeScript = (path: string): boolean => /\.(?:[cm]?ts|tsx)$/.test(path);
 
 /** The `node_modules` folders that are searched from `folder`, nearest first. */

@@ -18,6 +18,7 @@ class Timer {
   readonly #handle: Handle;
   readonly #delay: Nanos;
   readonly #repeats: boolean;
+  readonly #countFiring: (() => void) | undefined;
   /** Undefined once the timer is cleared. */
   #action: (() => void) | undefined;
   #cancel: Cancel | undefined;
@@ -30,6 +31,7 @@ class Timer {
     this.#handle = owner.createHandle(type);
     this.#delay = delay;
     this.#repeats = repeats;
+    this.#countFiring = owner.machine.workWatch?.timer(repeats);
     this.#action = owner.bind(() => callback.apply(this, parameters));
     this.refresh();
   }
@@ -44,6 +46,7 @@ class Timer {
     this.#cancel?.();
     this.#handle.setActive(true);
     const cancel = this.#owner.machine.after(this.#delay, () => {
+      this.#countFiring?.();
       try {
         this.#action?.();
       } finally {

@@ -3,8 +3,8 @@
  * databases, so they are part of a run. They list only the program's own frames, with relative paths.
  */
 import { isAbsolute, relative, sep } from 'node:path';
+import { dependencyOf } from '#harness/core/util/stack';
 import { isProgramFile, sourceMapOf } from '../loader/compile.ts';
-import { dependencyOf } from '../loader/packages.ts';
 import { currentProcess, type NodeProcess, outsideProcess, type Patch } from '../process.ts';
 import { replaceProperty } from '../replace.ts';
 

@@ -5,11 +5,11 @@
 import realProcess from 'node:process';
 import { milliseconds } from '#harness/core/model/define';
 import type { Nanos } from '#harness/core/model/types';
+import { clientsId } from '#harness/core/model/world';
 import { errorMessage, HarnessError } from '#harness/core/util/errors';
 import type { StartClock } from '#harness/worlds/common/start-up/model';
 import { eventCode } from '../../fingerprint.ts';
 import type { ProgramHost } from '../host.ts';
-import { clientsId } from '../journal.ts';
 import type { Kernel } from '../kernel.ts';
 import type { Program } from '../machine.ts';
 import type { ProgramProcess } from '../process.ts';

@@ -35,11 +35,16 @@ export function crashTraps(
     const reached = new Promise<Stopped>((resolve) => {
       onStop = resolve;
     });
+    const hosts = services.filter(({ id }) => nodes.includes(id)).map(({ host }) => host);
+    const remove = (): void => {
+      listeners.delete(listener);
+      for (const { traps } of hosts) traps.delete(listener);
+    };
     const listener: Listener = (host, call) => {
       if (!nodes.includes(host.id) || !countsFor(point, call)) return undefined;
       count++;
       if (count < point.operation) return undefined;
-      listeners.delete(listener);
+      remove();
       const stop: FileStop['stop'] = (canWait) => {
         const isHeld = canWait && hold !== undefined;
         if (!isHeld) endProcess(host, by);
@@ -55,12 +60,13 @@ export function crashTraps(
       return { ...crash, evidence: { ...crash.evidence, how: `${how}; ${crash.evidence.how}` } };
     });
     listeners.add(listener);
+    for (const { traps } of hosts) traps.add(listener);
     return {
       reached,
       sprung,
       isSprung: () => count >= point.operation,
       disarm() {
-        listeners.delete(listener);
+        remove();
         return count;
       },
     };

@@ -1,5 +1,7 @@
 /** Prepares the Linux programs of a service: their images, their mounts, and what a replay must know about them. */
 import { existsSync } from 'node:fs';
+import { once } from 'es-toolkit';
+import { clientProgramId } from '#harness/core/client-program/model';
 import { changedContainer, combinationsOf } from '#harness/core/model/stack/changed-container';
 import {
   type ContainerChangeName,
@@ -13,6 +15,8 @@ import { defined } from '#harness/core/util/defined';
 import { errorMessage, HarnessError } from '#harness/core/util/errors';
 import type { ImageRequest } from '#harness/worlds/docker/images/export';
 import { completeMounts, normalFolder } from '#harness/worlds/docker/storage/mounts';
+import { rehearse } from '../../linux/first-start/rehearse.ts';
+import type { SavedStart } from '../../linux/first-start/saved-start.ts';
 import { openHost } from '../../linux/host.ts';
 import { type HostLayer, hostLayer } from '../../linux/image/host-layer.ts';
 import { layerOf, textEntry } from '../../linux/image/layer.ts';
@@ -33,9 +37,11 @@ export interface LinuxPrograms {
   /** How the run differs from one on containers, one sentence each. */
   readonly notices: readonly string[];
   deploy(id: NodeId, ofRun: RunOptions): Promise<DeployedProgram>;
+  /** Only the first call takes time. @param ids all containers, in the order in which they are deployed */
+  savedStarts(ids: readonly NodeId[]): Promise<ReadonlyMap<NodeId, SavedStart>>;
 }
 
-type RunOptions = Pick<LinuxOptions, 'logCall' | 'codeWatch'>;
+type RunOptions = Pick<LinuxOptions, 'logCall' | 'codeWatch' | 'savedStart'>;
 
 interface Prepared {
   readonly container: SystemContainer;
@@ -92,11 +98,13 @@ export async function prepareLinux(
     notices.push(
       'all servers: This processor cannot hide its features, so a run may replay exactly only on the same model.',
     );
+  const epochMs = startDateFor([...sources.values(), ...written]);
+  // A client program waits for its input.
+  const toRehearse = (id: NodeId): LinuxOptions | undefined =>
+    id === clientProgramId ? undefined : prepared.get(id)?.options;
   return {
-    provenance: {
-      images,
-      linux: { mounts, cpuFeatures, ...defined({ epochMs: startDateFor([...sources.values(), ...written]) }) },
-    },
+    provenance: { images, linux: { mounts, cpuFeatures, ...defined({ epochMs }) } },
+    savedStarts: once((ids: readonly NodeId[]) => rehearse(new Map(ids.map((id) => [id, toRehearse(id)])), epochMs)),
     notices,
     deploy: (id, ofRun) => deploy(id, prepared, ofRun),
   };

@@ -73,6 +73,10 @@ void obey(const Record *command) {
   case COMMAND_CREATE_MEMORY:
     NOTIFY(NOTICE_RESULT, create_memory());
     break;
+  case COMMAND_PERMIT:
+  case COMMAND_REVOKE:
+    obey_permit_command(command);
+    break;
   case COMMAND_INSTALL:
   case COMMAND_DUPLICATE:
   case COMMAND_DESCRIPTORS:

@@ -145,6 +145,8 @@ void obey(const Record *command);
 // Lets the simulator perform a system call.
 long forward(long number, Values arguments);
 long forward_current_call(void);
+// The same without waiting for its result.
+void defer_current_call(void);
 // The result in a reply, which may be one to wait for.
 long await_result(const Record *reply);
 

@@ -7,11 +7,11 @@
 // Longer paths are rare, and the simulator asks for them.
 #define MAX_INCLUDED_PATH 512
 
-// The bytes of NOTICE_CALL. A path comes along, which saves a change of turn.
+// The bytes of NOTICE_CALL. A path or a lock comes along, which saves a change of turn.
 typedef struct {
   Values arguments;
-  long path_argument; // its position, or -1
-  char path[MAX_INCLUDED_PATH];
+  long included_argument; // its position, or -1
+  char included[MAX_INCLUDED_PATH];
 } Request;
 
 // glibc may look for the same missing file thousands of times in a row, such as /etc/localtime.
@@ -50,15 +50,28 @@ static int path_argument_of(long number) {
   }
 }
 
-// Returns its size, which ends with the path.
+static bool has_lock(long number, int command) {
+  return number == SYS_fcntl && (command == F_GETLK || command == F_SETLK || command == F_SETLKW);
+}
+
+// Returns its size, which ends with what is included.
 static size_t fill_request(Request *request, long number, Values arguments) {
-  int position = path_argument_of(number);
-  const char *path = position < 0 ? NULL : (char *)arguments.values[position];
-  long length = path == NULL ? -1 : measure_string(path, MAX_INCLUDED_PATH);
+  bool is_lock = has_lock(number, arguments.values[1]);
+  int position = is_lock ? 2 : path_argument_of(number);
+  const char *address = position < 0 ? NULL : (char *)arguments.values[position];
+  long size = -1;
+  if (address != NULL) size = is_lock ? (long)sizeof(struct flock) : measure_string(address, MAX_INCLUDED_PATH);
+  bool is_included = size >= 0 && copy_checked(request->included, address, size);
   request->arguments = arguments;
-  request->path_argument = length < 0 ? -1 : position;
-  if (length > 0) memcpy(request->path, path, length);
-  return offsetof(Request, path) + MAX(length, 0);
+  request->included_argument = is_included ? position : -1;
+  return offsetof(Request, included) + (is_included ? size : 0);
+}
+
+static void add_call(Notice type, long number, const Request *request, size_t size) {
+  Values header = VALUES(number, current->process->id, current->id);
+  // Only the simulator knows which arguments are descriptors. That of mmap is the fifth.
+  for (int i = 0; i < 3; i++) header.values[3 + i] = handle_of(request->arguments.values[number == SYS_mmap ? 4 : i]);
+  memcpy(add_notice(type, header, size)->bytes, request, size);
 }
 
 // The simulator has heard nothing since, so it would give the same answer.
@@ -77,8 +90,8 @@ static void note_missing_file(const Request *request, size_t size) {
 // Elsewhere, as in /proc and /dev, the answer may depend on the kernel's own state.
 static bool opens_settings(long number, const Request *request, size_t size) {
   static const char prefix[] = "/etc/";
-  if (number != SYS_openat || size < offsetof(Request, path) + strlen(prefix)) return false;
-  return memcmp(request->path, prefix, strlen(prefix)) == 0;
+  if (number != SYS_openat || size < offsetof(Request, included) + strlen(prefix)) return false;
+  return memcmp(request->included, prefix, strlen(prefix)) == 0;
 }
 
 long forward(long number, Values arguments) {
@@ -87,10 +100,7 @@ long forward(long number, Values arguments) {
     size_t size = fill_request(&request, number, arguments);
     bool may_repeat = opens_settings(number, &request, size);
     if (may_repeat && is_still_missing(&request, size)) return -ENOENT;
-    Values header = VALUES(number, current->process->id, current->id);
-    // Only the simulator knows which arguments are descriptors. That of mmap is the fifth.
-    for (int i = 0; i < 3; i++) header.values[3 + i] = handle_of(arguments.values[number == SYS_mmap ? 4 : i]);
-    memcpy(add_notice(NOTICE_CALL, header, size)->bytes, &request, size);
+    add_call(NOTICE_CALL, number, &request, size);
     const Record *reply = ask_simulator();
     if (may_repeat && reply->values[0] == -ENOENT) note_missing_file(&request, size);
     if (reply->type != COMMAND_RETRY) return await_result(reply);
@@ -102,4 +112,12 @@ long forward_current_call(void) {
   Values arguments;
   get_arguments(&current->context, arguments.values);
   return forward(current->call, arguments);
+}
+
+void defer_current_call(void) {
+  Values arguments;
+  get_arguments(&current->context, arguments.values);
+  Request request;
+  size_t size = fill_request(&request, current->call, arguments);
+  add_call(NOTICE_CALLED, current->call, &request, size);
 }

@@ -30,6 +30,8 @@ typedef enum {
   NOTICE_EXITED,        // process, wait status, whether another process has sent it SIGABRT
   NOTICE_MISSING,       // system call, the value that is not supported; what that value is
   NOTICE_STOPPED_SPIN,  // thread, whose loop counts in its registers
+  NOTICE_CALLED,        // as NOTICE_CALL, with a permit
+  NOTICE_WROTE,         // as NOTICE_WRITE, with a permit
 
   // After one of these, the kernel waits for commands.
   NOTICE_BOOTED,  // whether CPUID is masked, four words of CPU features
@@ -61,6 +63,7 @@ typedef enum {
   COMMAND_ENDED,        // socket
   COMMAND_FAILED,       // socket, error
   COMMAND_ISOLATE,      // the only process that may still run, a signal for it
+  COMMAND_REVOKE,       // All permits end.
 
   // These act on the calling process, and are answered with NOTICE_RESULT.
   COMMAND_PEEK,          // address, size
@@ -76,7 +79,8 @@ typedef enum {
   COMMAND_BREAKPOINTS,   // the program's base address, the number of its first flag; its sites, the first time
   COMMAND_JUMP,          // instruction pointer, stack pointer
 
-  // These come before the COMMAND_RETURN of a call that opens a file, and have no answer.
+  // These come before the COMMAND_RETURN of a call, and have no answer.
+  COMMAND_PERMIT,    // Later calls of this kind on this file need no answer. See `files/permits.ts`.
   COMMAND_INSTALL,   // handle, file flags, the inode of a named pipe or 0
   COMMAND_DUPLICATE, // descriptor, file flags, process
 

@@ -45,6 +45,9 @@ SYSCALL(fcntl, int descriptor, int command, long argument) {
   case F_SETSIG:
   case F_GETSIG:
     return control_owner(file, command, argument);
+  case F_SETLK:
+  case F_SETLKW:
+    return set_record_lock(use_file(descriptor), (struct flock *)argument);
   case F_GETPIPE_SZ:
   case F_SETPIPE_SZ:
     return control_pipe(file, command, argument);

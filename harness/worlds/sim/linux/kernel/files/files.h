@@ -38,6 +38,12 @@ typedef struct {
   void (*release)(File *file);
 } FileType;
 
+// Lets a kind of call go on without an answer. See `permits.c`.
+typedef struct {
+  long era;
+  int process; // that may lock
+} Permit;
+
 // An open file description.
 struct File {
   const FileType *type;
@@ -48,6 +54,7 @@ struct File {
   long number;
   Watch *watches;
   struct f_owner_ex owner; // gets SIGIO
+  Permit to_write, to_lock;
 };
 
 struct Descriptor {
@@ -113,6 +120,13 @@ long control_owner(File *file, int command, long argument);
 // The result of the command that opens a file. It comes with the end of the call, which saves a change of turn.
 extern long opened_descriptor;
 void obey_file_command(const Record *command);
+
+// permits.c
+void obey_permit_command(const Record *command);
+// Call it right after an answer, with which the permit may have come.
+void accept_permit(Permit *permit);
+bool may_defer_write(const File *file, const Transfer *transfer);
+long set_record_lock(File *file, const struct flock *wanted);
 
 // stored.c
 File *create_stored_file(int flags);

@@ -21,8 +21,16 @@ static long write_stored(File *file, Transfer *transfer) {
   while (transfer->left > 0) {
     long size = MIN(transfer->left, MAX_CHUNK);
     Values values = VALUES(file->handle, next_offset(transfer), file->flags | transfer->file_flags, current->id);
-    if (!take_into_notice(transfer, NOTICE_WRITE, values, size)) return done_or(transfer, -EFAULT);
-    long written = await_result(ask_simulator());
+    bool is_deferred = may_defer_write(file, transfer);
+    Notice type = is_deferred ? NOTICE_WROTE : NOTICE_WRITE;
+    if (!take_into_notice(transfer, type, values, size)) return done_or(transfer, -EFAULT);
+    if (is_deferred) {
+      flush_if_large();
+      continue;
+    }
+    const Record *reply = ask_simulator();
+    accept_permit(&file->to_write);
+    long written = await_result(reply);
     if (written < size) {
       transfer->done -= size - MAX(written, 0);
       return done_or(transfer, written);
@@ -76,6 +84,25 @@ SYSCALL(creat, void) {
 
 SYSCALL(memfd_create, void) {
   return open_file();
+}
+
+static long take_hint(int descriptor, bool is_valid) {
+  const File *file = find_file(descriptor);
+  if (file == NULL || (file->flags & O_PATH)) return -EBADF;
+  if (!is_stored(file)) return -ESPIPE;
+  return is_valid ? 0 : -EINVAL;
+}
+
+// It does not flush the drive's cache, so it makes nothing durable.
+SYSCALL(sync_file_range, int descriptor, long offset, long size, unsigned flags) {
+  unsigned known = SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER;
+  return take_hint(descriptor, offset >= 0 && size >= 0 && !(flags & ~known));
+}
+
+// It only affects speed, with one exception: after a failed sync, dropping the cache does not show the older data.
+SYSCALL(fadvise64, int descriptor, long offset, long size, unsigned advice) {
+  (void)offset;
+  return take_hint(descriptor, size >= 0 && advice <= POSIX_FADV_NOREUSE);
 }
 
 SYSCALL(msync, unsigned long address, size_t size) {

@@ -1,0 +1,102 @@
+// Calls that follow one of their kind, and so may not wait for the simulator. Also a start that can be reused.
+#include "cases.h"
+#include <sys/uio.h>
+
+static int lock_byte(int file, int command, short type, long at) {
+  return fcntl(file, command, &(struct flock){.l_type = type, .l_start = at, .l_len = 1});
+}
+
+CASE(later_writes) {
+  int file = open("a", O_RDWR | O_CREAT, 0666), other = open("a", O_RDWR);
+  for (int i = 0; i < 3; i++) SHOW(write(file, "abcd", 4));
+  SHOW(lseek(file, 0, SEEK_CUR));
+  show_read(other, 100);
+  SHOW(write(file, (void *)8, 4));
+  const volatile char *mapped = mmap(NULL, 4096, PROT_READ, MAP_SHARED, other, 0);
+  for (int i = 0; i < 3; i++) {
+    pwrite(file, &"xyz"[i], 1, 0);
+    SHOW(mapped[0]);
+  }
+}
+
+CASE(later_locks) {
+  int file = open("a", O_RDWR | O_CREAT, 0666), reader = open("a", O_RDONLY), ready[2];
+  for (int at = 0; at < 3; at++) SHOW(lock_byte(file, F_SETLK, F_WRLCK, at));
+  SHOW(lock_byte(file, F_SETLK, F_UNLCK, 1));
+  SHOW(lock_byte(file, F_SETLK, F_WRLCK, -1));
+  SHOW(fcntl(file, F_SETLK, NULL));
+  SHOW(lock_byte(reader, F_SETLK, F_RDLCK, 5));
+  SHOW(lock_byte(reader, F_SETLK, F_WRLCK, 5));
+  // A child has the same open file, but none of the locks.
+  SHOW(status_of(CHILD(SHOW(lock_byte(file, F_SETLK, F_WRLCK, 2)))));
+  SHOW(pipe(ready));
+  pid_t holder = CHILD(lock_byte(file, F_SETLK, F_WRLCK, 1), write(ready[1], "x", 1), pause());
+  SHOW(read(ready[0], buffer, 1));
+  for (int at = 3; at >= 1; at--) SHOW(lock_byte(file, F_SETLK, F_WRLCK, at));
+  kill(holder, SIGKILL);
+  SHOW(status_of(holder));
+  SHOW(lock_byte(file, F_SETLK, F_WRLCK, 1));
+  SHOW(lock_byte(reader, F_OFD_SETLK, F_RDLCK, 9));
+  SHOW(lock_byte(file, F_SETLK, F_WRLCK, 9));
+}
+
+CASE(write_and_lock) {
+  int file = creat("a", 0666);
+  for (int i = 0; i < 1000; i++) {
+    lock_byte(file, F_SETLK, F_WRLCK, 0);
+    if (write(file, "x", 1) != 1) exit(1);
+    lock_byte(file, F_SETLK, F_UNLCK, 0);
+  }
+  SHOW(lseek(file, 0, SEEK_END));
+}
+
+CASE(write_after_pause) {
+  int file = creat("a", 0666);
+  for (int i = 0; i < 2; i++) show("first", write(file, buffer, 4096));
+  sleep(2);
+  show("later", write(file, buffer, 1));
+}
+
+CASE(synchronous_later_write) {
+  int file = creat("a", 0666);
+  for (int i = 0; i < 2; i++) show("plain", pwrite(file, "ab", 2, 1 << 16));
+  show("synchronous", pwritev2(file, &(struct iovec){"cd", 2}, 1, 0, RWF_DSYNC));
+  pause();
+}
+
+// Does the work of an entry point, and then what its argument says. The server is the next case.
+CASE(entry_point) {
+  bool is_new = mkdir("db", 0700) == 0;
+  for (int i = 0; i < 600; i++) access("absent", F_OK);
+  if (is_new) {
+    unsigned id;
+    getentropy(&id, sizeof id);
+    dprintf(creat("db/id", 0640), "%u", id);
+    link("db/id", "db/alias");
+    put_file("/tmp/settings", "made");
+    close_range(3, ~0U, 0);
+    puts("initialized");
+  }
+  if (strcmp(arguments[0], "listens") == 0) {
+    struct sockaddr_in address = ipv4("0.0.0.0", 80);
+    int listener = bound_socket(SOCK_STREAM, &address);
+    listen(listener, 1);
+    close(listener);
+  }
+  if (strcmp(arguments[0], "forks") == 0) CHILD(pause());
+  if (strcmp(arguments[0], "redirects") == 0) dup2(1, 2);
+  if (strcmp(arguments[0], "ignores") != 0) signal(SIGPIPE, SIG_DFL);
+  chdir("db");
+  setuid(70);
+  execle("/app/cases", "server", "initialized_server", is_new ? "founder" : "member", NULL, (char *[]){"A=b", NULL});
+}
+
+CASE(initialized_server) {
+  struct stat status;
+  stat("id", &status);
+  printf("%s %s %d %o %ld %d\n", arguments[0], getenv("A"), getuid(), status.st_mode, status.st_nlink,
+         status.st_mtime <= time(NULL));
+  show_file("/tmp/settings");
+  show_file("alias");
+  put_file("id", "changed");
+}
