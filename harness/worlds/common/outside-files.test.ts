@@ -15,6 +15,8 @@ test.each([
   ['/run/postgresql/.s.PGSQL.5432.lock', false],
   ['/app/__pycache__/main.cpython-311.pyc', false],
   ['/tmp/hsperfdata_root/7', false],
+  ['/tmp/mysqlx.sock.lock', false],
+  ['/tmp/orders.lock', true],
 ])('%s may hold data: %s', (path, expected) => {
   expect(mayHoldData(path, ignoredPathsOf('db-1', { system }, {}))).toBe(expected);
 });

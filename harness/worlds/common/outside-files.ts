@@ -5,7 +5,7 @@ import type { NodeId, VariantSettings } from '#harness/core/model/types';
 
 /** Runtimes and servers read these at a start, but only to reuse a cache or to look for another instance of themselves. */
 const bookkeeping =
-  /\.pid$|^(\/var)?\/run\/.*\.lock$|\/\.s\.PGSQL\.\d+\.lock$|\/__pycache__(\/|$)|^\/tmp\/(hsperfdata_|node-compile-cache)/;
+  /\.pid$|^(\/var)?\/run\/.*\.lock$|(\/\.s\.PGSQL\.\d+|\.sock)\.lock$|\/__pycache__(\/|$)|^\/tmp\/(hsperfdata_|node-compile-cache)/;
 
 /** A store may have a file for each key. */
 export const maxNamedFiles = 3;

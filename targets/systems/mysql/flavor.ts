@@ -33,7 +33,7 @@ export const setUp = [
   .join('\n');
 
 export const serverOptions = ({ isolation }: VariantSettings): string =>
-  `--datadir=${folder} --socket=/tmp/socket --skip-name-resolve --performance-schema=OFF --transaction-isolation=${isolation}`;
+  `--datadir=${folder} --socket=/tmp/mysql.sock --skip-name-resolve --performance-schema=OFF --transaction-isolation=${isolation}`;
 
 /** The first node is always the primary. */
 export const replicationOptions = (node: NodeId, nodes: readonly NodeId[]): string =>

@@ -65,7 +65,7 @@ function containerOf(files: ConfigFiles, node: NodeId, nodes: readonly NodeId[])
   const position = nodes.indexOf(node);
   const copy = files.copy(position === 0 ? 'primary' : 'replica', node);
   adaptServer(copy);
-  const start = `exec ${program} --defaults-file=${copy.path} --user=root --datadir=${folder} --socket=/tmp/socket`;
+  const start = `exec ${program} --defaults-file=${copy.path} --user=root --datadir=${folder} --socket=/tmp/mysql.sock`;
   const common = { image: 'mysql', ports: [port], dataFolder: '/data', memory: 2 ** 30 };
   if (position === 0) return { ...common, command: script(fromTemplate(folder), start), mounts: copy.mounts() };
 
