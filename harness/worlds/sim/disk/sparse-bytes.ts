@@ -5,6 +5,8 @@
 
 export const chunkSize = 256 * 1024;
 const smallestChunk = 1024;
+/** Nothing ever writes to it. */
+const zeros = new Uint8Array(4 * chunkSize);
 
 export class SparseBytes {
   length = 0;
@@ -36,15 +38,21 @@ export class SparseBytes {
     const size = Math.min(wantedEnd, this.length) - start;
     const chunk = this.chunks[(start - within) / chunkSize];
     const isInChunk = chunk !== undefined && size > 0 && within + size <= chunk.length;
-    return isInChunk ? chunk.subarray(within, within + size) : this.read(start, wantedEnd);
+    if (isInChunk) return chunk.subarray(within, within + size);
+    return size > 0 && size <= zeros.length && this.isHole(start, size)
+      ? zeros.subarray(0, size)
+      : this.read(start, wantedEnd);
   }
 
   write(offset: number, bytes: Uint8Array): void {
     for (let done = 0; done < bytes.length;) {
       const within = (offset + done) % chunkSize;
       const size = Math.min(bytes.length - done, chunkSize - within);
-      const chunk = this.reserve((offset + done - within) / chunkSize, within + size);
-      chunk.set(size === bytes.length ? bytes : bytes.subarray(done, done + size), within);
+      const index = (offset + done - within) / chunkSize;
+      const part = size === bytes.length ? bytes : bytes.subarray(done, done + size);
+      // Databases fill a new file with zeros.
+      const changesNothing = this.chunks[index] === undefined && isAllZeros(part);
+      if (!changesNothing) this.reserve(index, within + size).set(part, within);
       done += size;
     }
     this.length = Math.max(this.length, offset + bytes.length);
@@ -78,6 +86,11 @@ export class SparseBytes {
     ]);
   }
 
+  private isHole(start: number, size: number): boolean {
+    const range = this.chunks.slice(Math.floor(start / chunkSize), Math.ceil((start + size) / chunkSize));
+    return range.every((chunk) => chunk === undefined);
+  }
+
   private reserve(index: number, size: number): Uint8Array {
     const chunk = this.chunks[index];
     const isShared = this.shared?.delete(index) === true;
@@ -92,3 +105,5 @@ export class SparseBytes {
     return grown;
   }
 }
+
+const isAllZeros = (bytes: Uint8Array): boolean => Buffer.compare(bytes, zeros.subarray(0, bytes.length)) === 0;

@@ -17,6 +17,7 @@ import { startCommand } from './calls/exec.ts';
 import { read, write } from './calls/read-write.ts';
 import { performCall } from './calls/table.ts';
 import { Breakpoints } from './coverage/breakpoints.ts';
+import { Listings } from './files/listings.ts';
 import { Locks } from './files/locks.ts';
 import { Mappings } from './files/mappings.ts';
 import { OpenFiles } from './files/open-files.ts';
@@ -114,6 +115,7 @@ export class Container implements RunningProgram {
       link,
       locks,
       permits: new Permits(link, machine, locks),
+      listings: new Listings(link, parts.tree),
       files,
       mappings: new Mappings(files),
       processes: this.byId,
@@ -328,9 +330,7 @@ export class Container implements RunningProgram {
         break;
       case 'called':
       case 'wrote':
-        // Such as a write past the largest size of a file.
-        if (this.replyTo(notice) !== (notice.type === 'wrote' ? bytes.length : 0))
-          machine.lack('the failure of a call that did not wait for its answer');
+        this.catchUp(notice);
         break;
       case 'file-closed':
         locks.releaseAll(files.get(values[0]).inode, values[1]);
@@ -369,6 +369,14 @@ export class Container implements RunningProgram {
       default:
         this.sockets.take(notice);
     }
+  }
+
+  /** Carries out a call that has not waited for its answer. */
+  private catchUp(call: Notice): void {
+    const reply = this.replyTo(call);
+    // Such as a write past the largest size of a file.
+    if (typeof reply !== 'number' || reply < 0)
+      this.machine.lack('the failure of a call that did not wait for its answer');
   }
 
   private print(stream: 'stdout' | 'stderr', bytes: Buffer): void {

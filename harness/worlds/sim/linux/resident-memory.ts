@@ -4,6 +4,7 @@
  */
 import { readFileSync, statSync } from 'node:fs';
 import type { Link } from './link/link.ts';
+import { pageSize } from './x86-64.ts';
 
 /** `SHARED_MEMORY_DESCRIPTOR` in `mailbox.h`. */
 const sharedMemory = 1;
@@ -21,13 +22,14 @@ export function residentMemory(link: Link, exactFrom: number): number {
   return atMost <= exactFrom ? atMost : total(shareOf);
 }
 
-/** It includes all pages that the process shares with its parent. */
-const upperBoundOf = (pid: number): number => bytesIn(readProc(pid, 'status'), /^RssAnon:\s*(\d+)/m);
+/** It includes all pages that the process shares with its parent. `status` has the same figure, but is far slower to read. */
+function upperBoundOf(pid: number): number {
+  const [, resident = 0, ofFiles = 0] = readProc(pid, 'statm').split(' ').map(Number);
+  return pageSize * (resident - ofFiles);
+}
 
 /** A page that several processes have is divided among them. */
-const shareOf = (pid: number): number => bytesIn(readProc(pid, 'smaps_rollup'), /^Pss_Anon:\s*(\d+)/m);
-
-const bytesIn = (text: string, kilobytes: RegExp): number => 1024 * Number(kilobytes.exec(text)?.[1] ?? 0);
+const shareOf = (pid: number): number => 1024 * Number(/^Pss_Anon:\s*(\d+)/m.exec(readProc(pid, 'smaps_rollup'))?.[1] ?? 0);
 
 /** Empty if the process has just exited. */
 function readProc(pid: number, name: string): string {

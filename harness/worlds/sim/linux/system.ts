@@ -4,6 +4,7 @@ import type { MappedCode } from '../native/gdb.ts';
 import type { Machine } from '../programs/machine.ts';
 import type { Breakpoints } from './coverage/breakpoints.ts';
 import type { Inode } from './files/inode.ts';
+import type { Listings } from './files/listings.ts';
 import type { Locks } from './files/locks.ts';
 import type { Mappings } from './files/mappings.ts';
 import type { OpenFiles } from './files/open-files.ts';
@@ -27,6 +28,7 @@ export interface System {
   readonly mappings: Mappings;
   readonly locks: Locks;
   readonly permits: Permits;
+  readonly listings: Listings;
   /** Only in a trial of a search. */
   readonly breakpoints: Breakpoints | undefined;
   readonly processes: ReadonlyMap<number, Process>;

@@ -26,6 +26,7 @@ export const contentCalls: Handlers = {
     const position = positionFor(file, call.long(1), call.int(2));
     if (position < 0) throw new Errno('EINVAL');
     file.position = position;
+    if (!call.isDeferred) call.system.permits.sought();
     return position;
   },
   truncate(call) {

@@ -13,6 +13,8 @@ describeConformance('files', () => {
     'more_names',
     'later_writes',
     'later_locks',
+    'later_seeks',
+    'later_searches',
   ])('%s, in the data folder and outside', async (name) => {
     for (const workingFolder of ['/data', '/tmp']) await expectSame([name], { workingFolder });
   });

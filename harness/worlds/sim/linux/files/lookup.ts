@@ -8,7 +8,7 @@ import { type FollowsLast, type Place, walk } from './walk.ts';
 
 /** @param folder where a relative path starts */
 export function lookUp(caller: Caller, folder: Inode, given: string, followsLast: FollowsLast): Place<Inode> {
-  const { tree, gaps } = caller.system;
+  const { tree, gaps, listings } = caller.system;
   const isAbsolute = given.startsWith('/');
   if (!isAbsolute && !isFolder(folder)) throw new Errno('ENOTDIR');
   const start = isAbsolute ? '/' : tree.pathOf(folder);
@@ -19,7 +19,9 @@ export function lookUp(caller: Caller, folder: Inode, given: string, followsLast
     const file = lackingFile(path, rest);
     if (file !== undefined) gaps.missingFile(file);
   };
-  return walk((path) => inodeAt(caller, path), start, given, followsLast, noteAbsent);
+  const place = walk((path) => inodeAt(caller, path), start, given, followsLast, noteAbsent);
+  if (place.found === undefined) listings.missed(given);
+  return place;
 }
 
 /** Call it when a program learns that a file exists. That is all that an empty file has to tell. */

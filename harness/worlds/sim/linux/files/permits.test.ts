@@ -1,4 +1,4 @@
-/** `conformance.test.ts` has mapped files and second lockers. */
+/** `conformance.test.ts` has mapped files, second lockers and folders that change. */
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { openHost } from '../host.ts';
 import { Link } from '../link/link.ts';
@@ -7,11 +7,14 @@ import { buildCases, lacksLinux, runCase, startCase } from '../testing/cases.ts'
 describe.skipIf(lacksLinux('the calls without an answer'))('a Linux program', { timeout: 120_000 }, () => {
   beforeAll(() => Promise.all([openHost(), buildCases()]), 300_000);
 
-  test('does not wait for each write and lock', async () => {
+  test.each([
+    ['write_and_lock', 'lseek(file, 0, SEEK_END) = 1000'],
+    ['search_in_vain', 'found = 0'],
+  ])('does not wait for each call of %s', async (name, line) => {
     const exchange = vi.spyOn(Link.prototype, 'exchange');
     onTestFinished(() => exchange.mockRestore());
-    const bed = await runCase(['write_and_lock']);
-    expect([...bed.printed(), ...bed.gaps]).toEqual(['lseek(file, 0, SEEK_END) = 1000']);
+    const bed = await runCase([name]);
+    expect([...bed.printed(), ...bed.gaps]).toEqual([line]);
     expect(exchange.mock.calls.length).toBeLessThan(100);
   });
 

@@ -1,5 +1,5 @@
 /**
- * Decides which calls cannot fail, so that the kernel need not wait for their answers. A permit is for the writes or the record locks
+ * Decides which calls cannot fail, so that the kernel need not wait for their answers. A permit is for the writes, the seeks or the record locks
  * of one open file. It comes with the answer to such a call, and lasts until all permits are revoked.
  */
 
@@ -37,6 +37,10 @@ export class Permits {
   /** A mapping must show each write at once. */
   mapped(inode: Inode): void {
     if (this.written.has(inode)) this.revoke();
+  }
+
+  sought(): void {
+    this.link.add('permit');
   }
 
   locked(inode: Inode, owner: Lock['owner']): void {

@@ -52,6 +52,8 @@ interface SavedFile {
 
 export class Tree {
   readonly dataFolder: string | undefined;
+  /** Is called when a name outside the data folder changes. */
+  onOtherNameChange: (() => void) | undefined;
   private machine: Machine;
   private layers: Mounted;
   private readonly otherDisk: SimDisk;
@@ -197,6 +199,12 @@ export class Tree {
     return [...stored.map((path) => basename(path)), ...originals].sort();
   }
 
+  /** Quicker than `list`, but it may have names that were removed. */
+  possibleNamesIn(folder: string): string[] {
+    const stored = this.diskOf(folder).namesIn(folder);
+    return [...stored.map((path) => basename(path)), ...this.layers.list(folder)];
+  }
+
   /** One of the inode's names, or undefined if it has been removed. */
   pathOf({ lastPath, content }: Inode): string | undefined {
     if (content === undefined) return lastPath;
@@ -328,6 +336,7 @@ export class Tree {
 
   private changeNames(call: FileCall, change: (disk: SimDisk) => void): void {
     this.requireWritable(call.file);
+    if (!this.isData(call.file)) this.onOtherNameChange?.();
     this.change(call, () => change(this.diskOf(call.file)));
     this.otherDisk.settleDirectory();
     if (!isHidden(call.file)) this.find(dirname(call.file))?.touch(this.now());

@@ -10,7 +10,7 @@ import { extract, type Header } from 'tar-stream';
 import { cachedFolder } from '../../native/cache.ts';
 import { FileType, permissionBits, roundUp } from '../abi.ts';
 import { pageSize } from '../x86-64.ts';
-import { type Entry, type HostRange, type Layer, layerOf } from './layer.ts';
+import { type Entry, type HostRange, keepOpen, type Layer, layerOf } from './layer.ts';
 
 type Index = Record<string, Omit<Entry, 'data'> & { readonly range?: Omit<HostRange, 'file'> }>;
 
@@ -25,6 +25,7 @@ export async function imageLayer(id: string, exportImage: Export): Promise<Layer
   const folder = await cachedFolder('image', [format, id], (draft) => exportImage((archive) => unpack(archive, draft)));
   const index = JSON.parse(readFileSync(join(folder, 'index.json'), 'utf8')) as Index;
   const file = join(folder, 'contents');
+  keepOpen(file);
   const entries = Object.entries(index).map(([path, { range, ...entry }]) => [
     path,
     range === undefined ? entry : { ...entry, data: { file, ...range } },

@@ -58,14 +58,22 @@ export function layerOf(given: Readonly<Record<string, Entry>>): Layer {
   return { find: (path) => entries.get(path), list: (path) => names.get(path) ?? [] };
 }
 
+const keptOpen = new Map<string, number>();
+
+/** For a file that has the contents of many entries. It is closed when the thread ends. */
+export function keepOpen(file: string): void {
+  keptOpen.getOrInsertComputed(file, () => openSync(file, 'r'));
+}
+
 export function readEntry({ data = new Uint8Array(0) }: Entry, offset = 0, size = data.length): Uint8Array {
   if (data instanceof Uint8Array) return data.subarray(offset, offset + size);
   const bytes = Buffer.allocUnsafe(Math.max(0, Math.min(size, data.length - offset)));
   if (bytes.length === 0) return bytes;
-  const descriptor = openSync(data.file, 'r');
+  const kept = keptOpen.get(data.file);
+  const descriptor = kept ?? openSync(data.file, 'r');
   try {
     return bytes.subarray(0, readSync(descriptor, bytes, 0, bytes.length, data.offset + offset));
   } finally {
-    closeSync(descriptor);
+    if (kept === undefined) closeSync(descriptor);
   }
 }

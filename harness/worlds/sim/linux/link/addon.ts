@@ -14,8 +14,8 @@ export interface Addon {
   /** The path ends in NUL. */
   launch(path: Buffer): Handle;
   /**
-   * Sends the commands, if any, and waits for notices. Returns their size, or -1 if the kernel is gone. Whenever the kernel has run
-   * for about 25 ms of real time, it returns -2 instead. Call it again then, without commands.
+   * Sends the commands, if any, and waits for notices. Returns their size, or -1 if the kernel is gone. About every 25 ms of real time
+   * it returns -2 instead, even while the kernel runs. Call it again then, without commands.
    */
   exchange(kernel: Handle, commands: Buffer, size: number, notices: Buffer): number;
   pidOf(kernel: Handle): number;

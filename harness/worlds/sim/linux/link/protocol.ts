@@ -63,6 +63,8 @@ export const commandTypes = [
   'breakpoints',
   'jump',
   'permit',
+  'list',
+  'unlist',
   'install',
   'duplicate',
   'run',

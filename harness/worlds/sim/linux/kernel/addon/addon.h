@@ -8,7 +8,7 @@ typedef struct {
   Mailbox *mailbox; // null once the kernel is stopped
   pid_t pid;        // of its first process, and of the group of all
   int core;         // the one that its processes are bound to, or -1
-  long busy_time;   // for how long it has had the turn since its last tick, in real time
+  long next_tick;   // on the host's monotonic clock
 } Kernel;
 
 typedef enum { TURN_CAME, KERNEL_KILLED = -1, TICK_CAME = -2 } Awaited;

@@ -10,7 +10,7 @@
 #include <time.h>
 #include <unistd.h>
 
-// After how much of a kernel's time to measure its memory, and to look whether a silent one still exists.
+// How often to measure a kernel's memory, and to look whether a silent one still exists.
 static const struct timespec tick = {.tv_nsec = 25000000};
 
 // The descriptors stay open for the kernel, which the analyzer takes for a leak.
@@ -77,32 +77,30 @@ bool reap_processes(Kernel *kernel) {
   }
 }
 
-// It is quick to read, and advances in steps of milliseconds. Over many turns, that evens out.
-static long read_coarse_clock(void) {
-  struct timespec time;
-  clock_gettime(CLOCK_MONOTONIC_COARSE, &time);
-  return time.tv_sec * 1000000000L + time.tv_nsec;
-}
-
 void pass_turn(Kernel *kernel) {
   share_core(kernel);
-  long start = read_coarse_clock();
   __atomic_store_n(&kernel->mailbox->turn, KERNELS_TURN, __ATOMIC_RELEASE);
-  // The host may run the kernel's whole turn within this call.
   syscall(SYS_futex, &kernel->mailbox->turn, FUTEX_WAKE, 1);
-  kernel->busy_time += read_coarse_clock() - start;
+}
+
+static bool is_tick_due(Kernel *kernel) {
+  struct timespec time;
+  clock_gettime(CLOCK_MONOTONIC_COARSE, &time);
+  long now = time.tv_sec * 1000000000L + time.tv_nsec;
+  if (kernel->next_tick == 0) kernel->next_tick = now + tick.tv_nsec;
+  if (now < kernel->next_tick) return false;
+  // The next interval begins after the measurement, however long that takes.
+  kernel->next_tick = 0;
+  return true;
 }
 
 Awaited await_turn(Kernel *kernel) {
   uint32_t *turn = &kernel->mailbox->turn;
-  while (kernel->busy_time < tick.tv_nsec) {
+  while (!is_tick_due(kernel)) {
     if (__atomic_load_n(turn, __ATOMIC_ACQUIRE) != KERNELS_TURN) return TURN_CAME;
-    long start = read_coarse_clock();
     bool has_failed = syscall(SYS_futex, turn, FUTEX_WAIT, KERNELS_TURN, &tick) < 0 && errno != EAGAIN;
-    kernel->busy_time += read_coarse_clock() - start;
     if (has_failed && !reap_processes(kernel)) return KERNEL_KILLED;
   }
-  kernel->busy_time = 0;
   return TICK_CAME;
 }
 

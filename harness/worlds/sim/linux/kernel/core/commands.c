@@ -77,6 +77,10 @@ void obey(const Record *command) {
   case COMMAND_REVOKE:
     obey_permit_command(command);
     break;
+  case COMMAND_LIST:
+  case COMMAND_UNLIST:
+    obey_listing_command(command);
+    break;
   case COMMAND_INSTALL:
   case COMMAND_DUPLICATE:
   case COMMAND_DESCRIPTORS:

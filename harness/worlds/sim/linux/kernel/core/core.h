@@ -107,8 +107,6 @@ Record *add_notice(Notice type, Values values, size_t size);
 void cancel_notice(const Record *notice);
 // Sends the notices, and obeys commands until one ends the wait. That one is valid until the next call.
 const Record *ask_simulator(void);
-// Changes with every notice, so that the simulator knows nothing new as long as it stays the same.
-extern unsigned long notice_count;
 void flush_if_large(void);
 // Reports a part of the current call that is not simulated, and returns `-error`.
 long missing(const char *what, long value, int error);

@@ -14,14 +14,6 @@ typedef struct {
   char included[MAX_INCLUDED_PATH];
 } Request;
 
-// glibc may look for the same missing file thousands of times in a row, such as /etc/localtime.
-static struct {
-  unsigned long notice_count;
-  const Process *process;
-  size_t size;
-  Request request;
-} last_missing_file;
-
 long await_result(const Record *reply) {
   if (reply->type == COMMAND_WAIT) return block(NULL, NEVER, UNINTERRUPTIBLE);
   return copy_checked((void *)reply->values[1], reply->bytes, reply->size) ? reply->values[0] : -EFAULT;
@@ -74,35 +66,21 @@ static void add_call(Notice type, long number, const Request *request, size_t si
   memcpy(add_notice(type, header, size)->bytes, request, size);
 }
 
-// The simulator has heard nothing since, so it would give the same answer.
-static bool is_still_missing(const Request *request, size_t size) {
-  if (last_missing_file.notice_count != notice_count || last_missing_file.process != current->process) return false;
-  return last_missing_file.size == size && memcmp(&last_missing_file.request, request, size) == 0;
-}
-
-static void note_missing_file(const Request *request, size_t size) {
-  last_missing_file.notice_count = notice_count;
-  last_missing_file.process = current->process;
-  last_missing_file.size = size;
-  memcpy(&last_missing_file.request, request, size);
-}
-
-// Elsewhere, as in /proc and /dev, the answer may depend on the kernel's own state.
-static bool opens_settings(long number, const Request *request, size_t size) {
-  static const char prefix[] = "/etc/";
-  if (number != SYS_openat || size < offsetof(Request, included) + strlen(prefix)) return false;
-  return memcmp(request->included, prefix, strlen(prefix)) == 0;
+// Whether the call fails with ENOENT if the last name of its path does not exist.
+static bool needs_existing_file(long number, Values arguments) {
+  if (number == SYS_open || number == SYS_openat) return !(arguments.values[path_argument_of(number) + 1] & O_CREAT);
+  bool changes_names = number == SYS_unlink || number == SYS_unlinkat || number == SYS_mkdir || number == SYS_mkdirat;
+  return path_argument_of(number) >= 0 && !changes_names;
 }
 
 long forward(long number, Values arguments) {
   for (;;) {
     Request request;
     size_t size = fill_request(&request, number, arguments);
-    bool may_repeat = opens_settings(number, &request, size);
-    if (may_repeat && is_still_missing(&request, size)) return -ENOENT;
+    size_t path_size = size - offsetof(Request, included);
+    if (needs_existing_file(number, arguments) && is_known_absent(request.included, path_size)) return -ENOENT;
     add_call(NOTICE_CALL, number, &request, size);
     const Record *reply = ask_simulator();
-    if (may_repeat && reply->values[0] == -ENOENT) note_missing_file(&request, size);
     if (reply->type != COMMAND_RETRY) return await_result(reply);
     if (block(NULL, after(RETRY_INTERVAL), INTERRUPTIBLE) == -EINTR) return -ERESTARTSYS;
   }

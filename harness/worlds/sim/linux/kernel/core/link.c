@@ -7,7 +7,6 @@
 // Also how much a socket can send before it learns that its buffer is full.
 #define FLUSH_SIZE (64 << 10)
 
-unsigned long notice_count;
 static Mailbox *mailbox;
 
 static size_t record_size(size_t data_size) {
@@ -49,7 +48,6 @@ Record *add_notice(Notice type, Values values, size_t size) {
   }
   Record *notice = (Record *)(mailbox->notices + mailbox->notice_size);
   mailbox->notice_size += record_size(size);
-  notice_count++;
   notice->type = type;
   notice->size = size;
   memcpy(notice->values, &values, sizeof values);

@@ -81,6 +81,8 @@ typedef enum {
 
   // These come before the COMMAND_RETURN of a call, and have no answer.
   COMMAND_PERMIT,    // Later calls of this kind on this file need no answer. See `files/permits.ts`.
+  COMMAND_LIST,      // the number of names; a folder and its names, each of which ends in NUL
+  COMMAND_UNLIST,    // All listings end.
   COMMAND_INSTALL,   // handle, file flags, the inode of a named pipe or 0
   COMMAND_DUPLICATE, // descriptor, file flags, process
 

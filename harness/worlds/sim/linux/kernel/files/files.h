@@ -54,7 +54,7 @@ struct File {
   long number;
   Watch *watches;
   struct f_owner_ex owner; // gets SIGIO
-  Permit to_write, to_lock;
+  Permit to_write, to_lock, to_seek;
 };
 
 struct Descriptor {
@@ -120,6 +120,10 @@ long control_owner(File *file, int command, long argument);
 // The result of the command that opens a file. It comes with the end of the call, which saves a change of turn.
 extern long opened_descriptor;
 void obey_file_command(const Record *command);
+
+// listings.c
+void obey_listing_command(const Record *command);
+bool is_known_absent(const char *path, size_t size);
 
 // permits.c
 void obey_permit_command(const Record *command);

@@ -46,3 +46,15 @@ long set_record_lock(File *file, const struct flock *wanted) {
   accept_permit(&file->to_lock);
   return result;
 }
+
+SYSCALL(lseek, int descriptor, long offset, int whence) {
+  File *file = use_file(descriptor);
+  if (file == NULL) return -EBADF;
+  if (is_valid(file->to_seek) && whence == SEEK_SET && offset >= 0) {
+    defer_current_call();
+    return offset;
+  }
+  long result = forward_current_call();
+  accept_permit(&file->to_seek);
+  return result;
+}

@@ -39,6 +39,12 @@ LABEL(enter_function)
         .endr
         jmp     *return_address(%rip)
 
+// Takes the place of the function in the vsyscall page.
+LABEL(call_gettimeofday)
+        pop     %rcx
+        mov     $__NR_gettimeofday, %eax
+        jmp     enter_system_call
+
 // What this pushes is `SwitchFrame` in context.c.
 LABEL(switch_stack)
         .irp    name, rbx, rbp, r12, r13, r14, r15

@@ -91,3 +91,18 @@ void patch_call_site(uint8_t *site, uint32_t number) {
   start[0] = JUMP;
   memcpy(start + 1, &distance, sizeof distance);
 }
+
+// Without a vDSO, Go before 1.15 reads each clock through a variable that points into the vsyscall page:
+// mov variable(%rip), %rax; call *%rax
+void patch_vsyscall_pointer(const uint8_t *return_address) {
+  struct __attribute__((packed)) {
+    uint8_t load[3];
+    int32_t distance;
+    uint8_t call[2];
+  } code;
+  if (!copy_checked(&code, return_address - sizeof code, sizeof code)) return;
+  if (memcmp(code.load, "\x48\x8b\x05", sizeof code.load) != 0) return;
+  if (memcmp(code.call, "\xff\xd0", sizeof code.call) != 0) return;
+  const char *replacement = call_gettimeofday;
+  copy_checked((void *)(return_address - sizeof code.call + code.distance), &replacement, sizeof replacement);
+}

@@ -78,6 +78,7 @@ static void on_signal(int number, siginfo_t *info, ucontext_t *context) {
     if (!is_bad_access || !is_fault_of_caller((long)info->si_addr)) halt(HALT_FAULT, registers->rip - KERNEL_CODE);
     enter_kernel(registers, fail_call);
   } else if (number == SIGSYS) {
+    if ((unsigned long)info->si_call_addr == VSYSCALL_GETTIMEOFDAY) patch_vsyscall_pointer((uint8_t *)registers->rip);
     patch_call_site((uint8_t *)registers->rip - SYSCALL_LENGTH, registers->rax);
     registers->rcx = registers->rip;
     registers->rip = (unsigned long)enter_system_call;

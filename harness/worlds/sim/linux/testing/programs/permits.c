@@ -1,5 +1,6 @@
 // Calls that follow one of their kind, and so may not wait for the simulator. Also a start that can be reused.
 #include "cases.h"
+#include <limits.h>
 #include <sys/uio.h>
 
 static int lock_byte(int file, int command, short type, long at) {
@@ -40,11 +41,54 @@ CASE(later_locks) {
   SHOW(lock_byte(file, F_SETLK, F_WRLCK, 9));
 }
 
+CASE(later_seeks) {
+  int file = open("a", O_RDWR | O_CREAT, 0666), device = open("/dev/zero", O_RDONLY);
+  SHOW(write(file, "abcdef", 6));
+  for (int at = 0; at < 3; at++) {
+    SHOW(lseek(file, 2 * at, SEEK_SET));
+    show_read(file, 1);
+    SHOW(lseek(device, 5, SEEK_SET));
+  }
+  SHOW(lseek(file, -1, SEEK_SET));
+  SHOW(lseek(file, 0, SEEK_CUR));
+}
+
+static void search_folder(const char *folder, int times) {
+  char path[PATH_MAX];
+  int found = 0;
+  for (int i = 0; i < times; i++) {
+    snprintf(path, sizeof path, "%s/%d", folder, i % 10);
+    found += access(path, F_OK) == 0;
+  }
+  SHOW(found);
+}
+
+CASE(later_searches) {
+  char *folder = strcat(getcwd(buffer + PATH_MAX, PATH_MAX), "/link");
+  mkdir("a", 0777);
+  mkdir("b", 0777);
+  put_file("b/7", "");
+  put_file("b/8", "");
+  symlink("a", "link");
+  search_folder(folder, 20);
+  SHOW(open(strcat(strcpy(buffer, folder), "/5"), O_CREAT | O_WRONLY, 0666) > 0);
+  search_folder(folder, 20);
+  SHOW(access(strcat(strcpy(buffer, folder), "/.."), F_OK));
+  SHOW(access(strcat(strcpy(buffer, folder), "/"), F_OK));
+  rename("a", "c");
+  rename("b", "a");
+  search_folder(folder, 20);
+}
+
+CASE(search_in_vain) {
+  search_folder("/app", 1000);
+}
+
 CASE(write_and_lock) {
   int file = creat("a", 0666);
   for (int i = 0; i < 1000; i++) {
     lock_byte(file, F_SETLK, F_WRLCK, 0);
-    if (write(file, "x", 1) != 1) exit(1);
+    if (lseek(file, i, SEEK_SET) != i || write(file, "x", 1) != 1) exit(1);
     lock_byte(file, F_SETLK, F_UNLCK, 0);
   }
   SHOW(lseek(file, 0, SEEK_END));

@@ -240,6 +240,8 @@ CASE(take) {
   if (is_step(way, "allocated") || is_step(way, "mapped")) SHOW(fallocate(file, 0, 0, size));
   if (is_step(way, "mapped")) memset(mmap(NULL, size, PROT_WRITE, MAP_SHARED, file, 0), 1, size);
   if (is_step(way, "removed")) unlink("file");
+  // Zeros would take no memory.
+  memset(buffer, 1, sizeof buffer);
   for (size_t done = 0; done < size; done += sizeof buffer) {
     if (is_step(way, "written") || is_step(way, "removed")) SHOW(write(file, buffer, sizeof buffer));
     if (is_step(way, "reused")) SHOW(pwrite(file, buffer, sizeof buffer, 0) < 0 || fsync(file) < 0);
