@@ -1,4 +1,7 @@
-/** Following a piece of advice loses fewer writes, or shortens the outage. `families.release.test.ts` has that of each unsafe stack. */
+/**
+ * Following a piece of advice loses fewer writes, or shortens the outage. `families.release.test.ts` has that of each unsafe stack,
+ * and the tests of `--system-config` have Kafka's `min.insync.replicas` and unclean elections.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -45,6 +48,13 @@ const writes = (before: string | undefined, after: string): Change => ({
   after: { writes: after },
 });
 
+/** With replicas, MongoDB syncs its journal so soon that a power loss rarely takes a write. */
+function ofOneMember({ before, after }: Change): Change {
+  const services = { mongo2: { command: 'true' }, mongo3: { command: 'true' } };
+  const alone = (one: Variant): Variant => ({ ...one, services, variable: `MEMBERS=1\n${one.variable ?? ''}` });
+  return { before: alone(before), after: alone(after) };
+}
+
 const three = (name: string): string[] => [1, 2, 3].map((number) => `${name}${number}`);
 const inVariable = (name: string) => (value: string) => ({ environment: { [name]: value } });
 const ofPostgres = (name: string): Change =>
@@ -57,6 +67,10 @@ const ofSource = (flags: string, before: string, after: string): Change =>
     after,
   );
 const semiSync = '--plugin-load-add=semisync_source.so --loose-rpl-semi-sync-source-enabled=ON';
+const twoInSync = Object.fromEntries(
+  three('kafka').map((name) => [name, inVariable('KAFKA_MIN_INSYNC_REPLICAS')('2')]),
+);
+const ofTwo = inVariable('ETCD_INITIAL_CLUSTER')('etcd1=http://etcd1:2380,etcd2=http://etcd2:2380');
 const onContainers = ['-w', 'docker'];
 
 const loss = (stack: StackName, test: string, says: string, rest: Change & Pick<Case, 'flags'>): Case => ({
@@ -97,6 +111,7 @@ const cases: readonly Case[] = [
     '`default_storage_engine`',
     ofSource('--default-storage-engine', 'MyISAM', 'InnoDB'),
   ),
+  loss('mysql', 'mysql/power-loss', '`sync_binlog`', ofSource('--sync-binlog', '0', '1')),
   loss('mysql', 'mysql/leader-dies', '`rpl_semi_sync_source_timeout`', {
     ...ofSource(`${semiSync} --loose-rpl-semi-sync-source-timeout`, '5000', '36000000'),
     flags: safe,
@@ -132,6 +147,11 @@ const cases: readonly Case[] = [
   }),
 
   loss('mongodb', 'mongodb/leader-cut-off', "`w: 'majority'`", writes('w=1', 'w=majority')),
+  loss('mongodb', 'mongo1/power-loss', '`j: true`', ofOneMember(writes('j=false', 'j=true'))),
+  loss('mongodb', 'mongo1/power-loss', '`writeConcernMajorityJournalDefault`', {
+    ...ofOneMember(variable('JOURNAL', 'false', 'true')),
+    flags: safe,
+  }),
   outage('mongodb', 'mongodb/leader-dies', '`electionTimeoutMillis`', variable('ELECTION_MS', '10000', '3000')),
 
   loss('kafka-cluster', 'kafka/leader-cut-off', '`acks=all`', writes('acks=1', 'acks=all')),
@@ -140,6 +160,12 @@ const cases: readonly Case[] = [
     ...variable('REPLICAS', '1', '3'),
     flags: ['--max-downtime', '30s'],
   }),
+  outage('kafka-cluster', 'kafka/follower-cut-off', 'Give the topic one more', {
+    before: { services: twoInSync, writes: 'replicas=2' },
+    after: { services: twoInSync, writes: 'replicas=3' },
+    flags: ['--max-downtime', '30s'],
+  }),
+  outage('kafka-zookeeper', 'kafka/power-loss', '`restart: on-failure`', variable('RESTART', 'no', 'on-failure')),
 
   loss('nats', 'nats/recreate', 'Keep the stream in files', writes('storage=memory', 'storage=file')),
   outage('nats', 'nats/leader-dies', 'Give the stream three replicas', {
@@ -160,6 +186,10 @@ const cases: readonly Case[] = [
     '`election-timeout`',
     change(three('etcd'), inVariable('ETCD_ELECTION_TIMEOUT'), '5000', '1000'),
   ),
+  outage('etcd', 'etcd/leader-dies', 'Run three', {
+    before: { services: { etcd1: ofTwo, etcd2: ofTwo, etcd3: { profiles: ['unused'] } } },
+    after: {},
+  }),
   loss(
     'zookeeper',
     'zookeeper/power-loss',

@@ -51,6 +51,7 @@ export const topologies = {
   sentinel: { images: ['redis:7'], says: 'enter at sentinel1, sentinel2, sentinel3' },
   'redis-cluster': { images: ['redis:7'], says: 'a cluster of 3 primaries and 3 replicas' },
   'kafka-cluster': { images: ['apache/kafka:4.3.1'], says: 'Kafka, 3 brokers' },
+  'kafka-zookeeper': { images: ['apache/kafka:3.9.1', 'zookeeper:3.8'], says: 'Kafka, one broker' },
   'rabbitmq-cluster': { images: ['rabbitmq:4.2'], says: 'a cluster of 3' },
 } satisfies Record<string, Pick<Stack, 'images'> & { says: string }>;
 

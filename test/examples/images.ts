@@ -76,6 +76,14 @@ const standIns = {
   'mysql:9.6': { recipe: fromConda('mysql', 'mysql-server=9.6.0', 'mysql-client=9.6.0') },
   'mongo:8': { recipe: { ...fromConda('mongo', 'mongodb=8.3.7'), npm: ['mongodb@8.0.0'] } },
   'rabbitmq:4.2': { recipe: fromConda('rabbitmq', 'rabbitmq-server=4.2.5') },
+  'apache/kafka:3.9.1': {
+    recipe: {
+      name: 'kafka',
+      upon: jdk,
+      packages: [],
+      jars: ['org.apache.kafka:kafka_2.13:3.9.1', 'org.slf4j:slf4j-simple:1.7.36'],
+    },
+  },
   'apache/kafka:4.3.1': {
     recipe: {
       name: 'kafka',

@@ -2,10 +2,9 @@
 import type { Remedy } from '#harness/databases/family';
 import { priceOfReplica, priceOfSync, remedyIf } from '../parts/family.ts';
 
-export const adviceOnSync = (isOff: (name: string) => boolean): Remedy[] =>
-  ['fsync', 'full_page_writes']
-    .filter(isOff)
-    .map((name) => ({ setting: { name, value: 'off' }, remedy: 'Set it to `on`.', price: priceOfSync }));
+/** @param names the settings that are off */
+export const adviceOnSync = (names: readonly string[]): Remedy[] =>
+  names.map((name) => ({ setting: { name, value: 'off' }, remedy: 'Set it to `on`.', price: priceOfSync }));
 
 /** @param isOfClient whether the application has chosen this value of `synchronous_commit` */
 export function adviceOnCommits(level: string, isOfClient = false): Record<'crash' | 'replication', Remedy[]> {

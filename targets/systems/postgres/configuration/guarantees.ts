@@ -18,7 +18,10 @@ export function guaranteesOf(settings: readonly ConfigSetting[], standbys: numbe
   const power: Probe = {
     about: `${standbys === 0 ? 'the server loses' : 'all servers lose'} power${tornPages}`,
     scenario: powerLoss(),
-    advice: asText([...adviceOnSync((name) => isOff(settings, name)), ...ofCommits.crash]),
+    advice: asText([
+      ...adviceOnSync(['fsync', 'full_page_writes'].filter((name) => isOff(settings, name))),
+      ...ofCommits.crash,
+    ]),
     settings: ['fsync', 'synchronous_commit'],
   };
   const shared = {

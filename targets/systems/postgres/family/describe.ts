@@ -21,13 +21,7 @@ export interface Facts {
   readonly roles?: readonly string[];
 }
 
-const askedSettings = [
-  'server_version',
-  'fsync',
-  'synchronous_commit',
-  'synchronous_standby_names',
-  'full_page_writes',
-];
+const askedSettings = ['server_version', 'fsync', 'synchronous_commit', 'synchronous_standby_names'];
 
 export const describe = (endpoint: Endpoint): Promise<Description<Facts>> =>
   endpoint.protocol === 'patroni'

@@ -13,7 +13,7 @@ export function plan(cluster: readonly Instance<Facts>[], writes: Writes): Plan 
   const patroni = cluster.find(({ kind }) => kind === 'status');
   const level = writes.synchronous_commit ?? settings.synchronous_commit ?? 'on';
   const ofCommits = adviceOnCommits(level, writes.synchronous_commit !== undefined);
-  const isOff = (name: string): boolean => members.some(({ facts }) => facts.settings[name] === 'off');
+  const skipsSyncs = members.some(({ facts }) => facts.settings.fsync === 'off');
   const { advice, ...failover } = patroni
     ? underPatroni(patroni, members.length)
     : withStandbys(settings, members.length);
@@ -27,7 +27,7 @@ export function plan(cluster: readonly Instance<Facts>[], writes: Writes): Plan 
     advice: {
       ...advice,
       crash: ofCommits.crash,
-      power: adviceOnSync(isOff),
+      power: adviceOnSync(skipsSyncs ? ['fsync'] : []),
       replication: members.length === 1 ? [] : [...(advice.replication ?? []), ...ofCommits.replication],
     },
   };
@@ -51,8 +51,7 @@ function withStandbys(settings: Settings, size: number): Failover {
 }
 
 function underPatroni({ product, facts: { settings } }: Instance<Facts>, size: number): Failover {
-  const { ttl = '30', synchronous_mode: mode = 'false', synchronous_mode_strict: strict = 'false' } = settings;
-  const { failsafe_mode: failsafe = 'false' } = settings;
+  const { ttl = '30', synchronous_mode: mode = 'false', failsafe_mode: failsafe = 'false' } = settings;
   const ofTtl = (remedy: string): Remedy => ({
     setting: { name: 'ttl', value: ttl },
     remedy: `${remedy} It must be at least 20, and \`loop_wait\` plus twice \`retry_timeout\`.`,
@@ -65,13 +64,12 @@ function underPatroni({ product, facts: { settings } }: Instance<Facts>, size: n
     detectsWithin: seconds(Number(ttl)),
     usesStore: true,
     advice: {
-      replication: isOn(mode)
-        ? remedyIf(!isOn(strict), {
-            setting: { name: 'synchronous_mode_strict', value: strict },
-            remedy: 'Set it to `true`. Without it, a primary that has lost its standbys commits alone.',
-            price: 'Writes then stop while no standby is up.',
-          })
-        : [{ setting: { name: 'synchronous_mode', value: mode }, remedy: 'Set it to `true`.', price: priceOfReplica }],
+      // With it, Patroni promotes no standby that may lack a commit, whether or not the mode is strict.
+      replication: remedyIf(!isOn(mode), {
+        setting: { name: 'synchronous_mode', value: mode },
+        remedy: 'Set it to `true`.',
+        price: priceOfReplica,
+      }),
       detection: [ofTtl('With a lower value, the key of a lost primary expires sooner.')],
       follower: remedyIf(
         isOn(mode),

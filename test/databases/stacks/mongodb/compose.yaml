@@ -18,8 +18,8 @@ services:
       - --host=mongo1
       - --eval
       - |
-        const members = [1, 2, 3].map((id) => ({ _id: id, host: 'mongo' + id }));
-        try { rs.status() } catch { rs.initiate({ _id: 'shop', members, settings: { electionTimeoutMillis: ${ELECTION_MS:-4000} } }) }
+        const members = [${MEMBERS:-1, 2, 3}].map((id) => ({ _id: id, host: 'mongo' + id }));
+        try { rs.status() } catch { rs.initiate({ _id: 'shop', members, writeConcernMajorityJournalDefault: ${JOURNAL:-true}, settings: { electionTimeoutMillis: ${ELECTION_MS:-4000} } }) }
         while (!db.hello().isWritablePrimary) sleep(500);
         db.adminCommand({ setDefaultRWConcern: 1, defaultWriteConcern: { w: Number(process.env.CONCERN) || 'majority' } });
 

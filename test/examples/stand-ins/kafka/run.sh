@@ -11,5 +11,6 @@ set -euo pipefail
   done
 } >/tmp/server.properties
 java=(java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dlog4j2.level=WARN -cp '/opt/kafka/libs/*')
-"${java[@]}" kafka.tools.StorageTool format --ignore-formatted -t "${CLUSTER_ID:-5L6g3nShT-eMCtK--X86sw}" -c /tmp/server.properties
+[[ -v KAFKA_ZOOKEEPER_CONNECT ]] ||
+  "${java[@]}" kafka.tools.StorageTool format --ignore-formatted -t "${CLUSTER_ID:-5L6g3nShT-eMCtK--X86sw}" -c /tmp/server.properties
 exec "${java[@]}" kafka.Kafka /tmp/server.properties
