@@ -3,7 +3,7 @@
  *
  * - `search` (the default) prints each server's verdict, its gaps, and the trials and rounds per minute. A verdict is wrong if it is
  *   no pass, or not the server's true bug.
- * - `repeat` executes each of three seeds twice in one process, and once in a fresh one beside busy ones. The hashes must be the same.
+ * - `repeat` executes a trial on each of three seeds twice in one process, and once in a fresh one beside busy ones. The hashes must be the same.
  * - `speed` plays `rounds.yaml` on the ten known families and Garage. It prints the CPU time of a trial and of its start, the share of
  *   the servers' processes, and the faults per minute of one core. It compares that with one cluster on containers, unless you give
  *   `--world sim`, and with the built checkout in `--against`. The goal is five times the faults of containers.

@@ -65,3 +65,12 @@ test('a pass is partial if a trigger never fired, and a step that the service ca
   });
   expect(await play('  - { delayMs: 300, move: return }')).toMatchObject({ code: 2 });
 });
+
+test('the page and --verbose say where the time went', async () => {
+  configure([]);
+  const kill = '  - { delayMs: 300, move: fault, kind: kill }\n';
+  const { out } = await play(kill, '--verbose', '--results', 'timed');
+  expect(out).toMatch(/CPU time: starts [\d.]+%, n1 [\d.]+%, clients [\d.]+%, pitchpole [\d.]+%\./);
+  expect(readFileSync(join(folder, 'timed/db-generated.html'), 'utf8')).toContain('Where the time went');
+  expect((await play(kill)).out).not.toContain('CPU time');
+});

@@ -51,19 +51,21 @@ export async function search(
   return { text: `${facts.join('; ')}. See ${folder}.`, isRight };
 }
 
-const repeatedSeeds = 3;
+/** From the first seed on. At least one of them reuses a first start, and from seed 1 on, another starts cold. */
+const repeatedSeeds = [0, 3, 6];
 
 export async function repeat({ pitchpole, pattern }: Prepared, options: Options): Promise<Measured> {
   const differing: number[] = [];
-  for (let seed = Number(options.seed); seed < Number(options.seed) + repeatedSeeds; seed++) {
-    const words = [pattern, '-w', 'sim', '--seed', String(seed), '--duration', '10s'];
-    // This executes the seed twice in one process, and has no hash to show if the two differ.
-    const { shown } = resultIn((await pitchpole(['run', ...words, '--seeds', '1'])).folder) ?? {};
-    const { out } = await besideBusyProcesses(() => pitchpole(['replay', ...words, '--json']));
-    const isSame = shown?.hash !== undefined && shown.unrepeatable === undefined && out.includes(`"${shown.hash}"`);
-    if (!isSame) differing.push(seed);
+  for (const seed of repeatedSeeds.map((distance) => Number(options.seed) + distance)) {
+    // This executes one trial twice in one process.
+    const oneTrial = ['--search', '1ms', '--duration', '10s', '--workers', '1', '--shrink-for', '0'];
+    const { folder } = await pitchpole(['run', pattern, '-w', 'sim', '--seed', String(seed), ...oneTrial]);
+    const { hash, unrepeatable, file = '' } = resultIn(folder)?.shown ?? {};
+    const history = join(folder, latestRun(folder) ?? '', file);
+    const { out } = await besideBusyProcesses(() => pitchpole(['replay', history, '--json']));
+    if (hash === undefined || unrepeatable !== undefined || !out.includes(`"${hash}"`)) differing.push(seed);
   }
-  const text = `${repeatedSeeds - differing.length} of ${repeatedSeeds} seeds repeat`;
+  const text = `${repeatedSeeds.length - differing.length} of ${repeatedSeeds.length} seeds repeat`;
   return {
     text: differing.length === 0 ? text : `${text}, but not ${differing.join(', ')}`,
     isRight: differing.length === 0,
