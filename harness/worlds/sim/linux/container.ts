@@ -5,8 +5,8 @@
 
 import { constants } from 'node:os';
 import { StringDecoder } from 'node:string_decoder';
-import { clamp, sumBy } from 'es-toolkit';
-import { milliseconds, seconds } from '#harness/core/model/define';
+import { sumBy } from 'es-toolkit';
+import { seconds } from '#harness/core/model/define';
 import { assert, HarnessError } from '#harness/core/util/errors';
 import { StoppedCall } from '../node/fs/stopped-call.ts';
 import type { Cancel, Machine, RunningProgram } from '../programs/machine.ts';
@@ -25,6 +25,7 @@ import { Permits } from './files/permits.ts';
 import { startWriteBack } from './files/write-back.ts';
 import { Gaps } from './gaps.ts';
 import { explainHalt, Halt } from './halts.ts';
+import { checkProcess, HealthCheck } from './health-check.ts';
 import type { LinuxHost } from './host.ts';
 import { Link } from './link/link.ts';
 import type { Notice } from './link/protocol.ts';
@@ -38,11 +39,6 @@ import { callNames } from './x86-64.ts';
 
 /** The program runs as under `docker run --init`, so signals have their default effects. The kernel numbers the others from 8. */
 const mainProcess = 7;
-const checkProcess = 6;
-
-/** A check may start a JVM, so the pause grows with the time since the start. */
-const checkPause = { least: milliseconds(500), most: seconds(4) };
-const checkTimeout = seconds(30);
 
 /**
  * How many of a million system calls switch threads, and how many stall the caller. Each start draws one rate of each.
@@ -56,10 +52,10 @@ const dumpTimeout = seconds(2);
 
 export class Container implements RunningProgram {
   readonly usesMicrotasks = false;
-  isHealthy = false;
   /** Is called at intervals of real time while the kernel has the turn, even if a debugger has stopped it. */
   poll: (() => void) | undefined;
   readonly system: System;
+  readonly healthCheck: HealthCheck;
   readonly processes: NonNullable<RunningProgram['processes']> = {
     list: () => listProcesses(this.system),
     signal: (id, name) => {
@@ -74,7 +70,6 @@ export class Container implements RunningProgram {
   private readonly decoders = { stdout: new StringDecoder(), stderr: new StringDecoder() };
   private readonly postRun: (value: undefined) => void;
   private readonly receive: ((text: string) => void) | undefined;
-  private readonly startedAt: number;
   private isRunPosted = false;
   private deadline = noDeadline;
   /** The clocks at the last event. A paused program knows nothing of the time since then. */
@@ -82,8 +77,6 @@ export class Container implements RunningProgram {
   /** The output since `runAlone` was called. */
   private captured: string | undefined;
   private cancelTimer: Cancel | undefined;
-  private cancelCheckTimeout: Cancel | undefined;
-  private endCheck: (() => void) | undefined;
 
   /** @param receive gets the standard output in place of the log. The program then has an input. */
   constructor(
@@ -109,7 +102,6 @@ export class Container implements RunningProgram {
     };
     const gaps = new Gaps(machine, options.ignoredGaps ?? []);
     this.machine = machine;
-    this.startedAt = machine.clock.monotonic();
     this.system = {
       ...parts,
       link,
@@ -124,6 +116,7 @@ export class Container implements RunningProgram {
       breakpoints: options.codeWatch && new Breakpoints(link, options.codeWatch),
       post,
     };
+    this.healthCheck = new HealthCheck(this.system, (command) => this.start(checkProcess, command));
     this.sockets = new Sockets(this.system);
     this.log = options.logCall && new CallLog(link, options.logCall);
     this.postRun = machine.event(() => this.run());
@@ -180,7 +173,7 @@ export class Container implements RunningProgram {
     const logs = Number(this.log !== undefined);
     link.add('configure', [random.int(0, 2 ** 31), ipNumber(machine.address), epochMs / 1000, ...rates, logs]);
     this.start(mainProcess, options.command);
-    this.scheduleHealthCheck();
+    this.healthCheck.schedule();
     startWriteBack(this.system);
   }
 
@@ -215,20 +208,6 @@ export class Container implements RunningProgram {
     });
     const isMain = id === mainProcess;
     post('start', [id, Number(isMain), Number(isMain && this.receive !== undefined)]);
-  }
-
-  private scheduleHealthCheck(): void {
-    const { machine, options, post } = this.system;
-    const { healthCheck } = options;
-    if (healthCheck === undefined) return;
-    const waited = machine.clock.monotonic() - this.startedAt;
-    machine.after(clamp(waited / 4, checkPause.least, checkPause.most), () => {
-      this.endCheck = machine.workWatch?.poll('of the health checks');
-      this.start(checkProcess, healthCheck);
-      this.cancelCheckTimeout = machine.after(checkTimeout, () =>
-        post('signal', [checkProcess, constants.signals.SIGKILL]),
-      );
-    });
   }
 
   /** All events of one instant reach the kernel together, as after a real pause. */
@@ -396,10 +375,7 @@ export class Container implements RunningProgram {
     mappings.removeAll(id);
     link.reap();
     if (id === checkProcess) {
-      this.cancelCheckTimeout?.();
-      this.endCheck?.();
-      this.isHealthy = status === 0;
-      if (!this.isHealthy) this.scheduleHealthCheck();
+      this.healthCheck.exited(status);
     } else if (id === mainProcess && this.captured === undefined) {
       if (status !== 0) gaps.failed();
       machine.exit(signal === 0 ? status >> 8 : 128 + signal);

@@ -68,7 +68,7 @@ export async function linuxProgram(first: LinuxOptions): Promise<LinuxProgram> {
       receive = onOutput;
       return (text) => container?.input(text);
     },
-    isHealthy: () => container?.isHealthy === true,
+    isHealthy: () => container?.healthCheck.hasPassed === true,
   };
 }
 
