@@ -236,5 +236,9 @@ test.for(cases)('$says helps against the $on in $test', { timeout: 20 * 60_000 }
   expect(advice).toContainEqual(expect.stringContaining(one.says));
   const costOf = (row: typeof before): number =>
     (one.on === 'loss' ? row?.lostWrites.total : row?.writes.longest?.value) ?? 0;
-  expect(costOf(after)).toBeLessThan(0.75 * costOf(before));
+  // A server that does not start again ends the run, and so the measurement.
+  const isLasting = (row: typeof before): boolean =>
+    one.on === 'outage' && row?.writes.longest !== undefined && row.writes.longest.margin === undefined;
+  const hasEnded = isLasting(before) && !isLasting(after);
+  expect(costOf(after)).toBeLessThan(hasEnded ? Number.POSITIVE_INFINITY : 0.75 * costOf(before));
 });
