@@ -1,4 +1,4 @@
-# The rounds that `bench servers speed` plays on each server. They have only moves that every one of them allows.
+# The rounds that `bench servers speed` plays on each server. Every one of them must allow these moves, and pass.
 rounds:
   - rate: 150
     steps:
@@ -13,6 +13,6 @@ rounds:
       - { delayMs: 6000, role: all, move: return }
   - rate: 9
     steps:
+      - { delayMs: 500, role: follower, move: restart, by: kill }
       - { delayMs: 1000, role: follower, move: leave, by: pause }
       - { delayMs: 3000, role: all, move: return }
-      - { delayMs: 500, role: follower, move: restart, by: kill }
