@@ -33,6 +33,14 @@ const base = [
   'controller/screen.ts',
   'harness/core/test/test.ts',
   'harness/core/util/shell.ts',
+  // Each has a few lines and no imports, and would be a chunk of its own.
+  'harness/core/model/configuration-report.ts',
+  'harness/core/model/node.ts',
+  'harness/core/model/reloaded-targets.ts',
+  'harness/core/model/stack/stub.ts',
+  'harness/core/model/steps.ts',
+  'harness/core/util/descriptor.ts',
+  'harness/core/util/preferring.ts',
 ];
 
 /**

@@ -29,7 +29,8 @@ function upperBoundOf(pid: number): number {
 }
 
 /** A page that several processes have is divided among them. */
-const shareOf = (pid: number): number => 1024 * Number(/^Pss_Anon:\s*(\d+)/m.exec(readProc(pid, 'smaps_rollup'))?.[1] ?? 0);
+const shareOf = (pid: number): number =>
+  1024 * Number(/^Pss_Anon:\s*(\d+)/m.exec(readProc(pid, 'smaps_rollup'))?.[1] ?? 0);
 
 /** Empty if the process has just exited. */
 function readProc(pid: number, name: string): string {
