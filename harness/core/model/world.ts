@@ -47,6 +47,8 @@ export type EventWatch = (node: NodeId, number: number, run: WatchedRun) => void
 export interface WatchedRun extends Pick<World, 'now'>, Pick<Recorder, 'soFar'> {
   /** Unlike `now`, it also advances while the programs start. */
   sinceBoot(): Nanos;
+  /** If it is set, the milliseconds of `process.hrtime` are cheaper in this way. */
+  readonly realMs?: (() => number) | undefined;
 }
 
 /** Learns what the simulated programs work for. */

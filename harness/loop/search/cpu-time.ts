@@ -4,7 +4,9 @@ import fs from 'node:fs';
 // Captured before the simulator can replace them.
 const { readFileSync } = fs;
 const cpuUsage = process.cpuUsage.bind(process);
-export const realMs: () => number = performance.now.bind(performance);
+const { bigint: realNanos } = process.hrtime;
+
+export const realMs = (): number => Number(realNanos()) / 1e6;
 
 /** Returns a function that gives the milliseconds so far. A process counts only as far as a call has seen it. */
 export function startCpuClock(): () => number {

@@ -52,7 +52,7 @@ export class TimeLedger implements WorkWatch {
 
   /** Ends the last event. Returns the real time. */
   beginEvent(program: NodeId, run: WatchedRun): number {
-    const now = this.#clock();
+    const now = (run.realMs ?? this.#clock)();
     const ms = now - this.#eventAt;
     if (this.#running !== undefined) addTo(this.byProgram, this.#running, ms);
     if (this.#firing !== undefined) addTo(this.#causes, this.#firing.name, ms * this.#firing.weight);

@@ -39,6 +39,7 @@ export async function linuxProgram(first: LinuxOptions): Promise<LinuxProgram> {
     description: `${options.command[0]}${options.dataFolder === undefined ? ' without a `dataFolder`' : ''}`,
     // A drive writes a sector completely or not at all, and the logs of databases rely on that.
     diskOptions: { survive: 0.5, tear: 0 },
+    clockTrap: { set: (isOn) => host.addon.trapClock(isOn ? 1 : 0), realMs: () => host.addon.readClock() / 1000 },
     inside: {
       threads: () => (container === undefined ? [] : threadsIn(container)),
       processes: () => (container === undefined ? [] : processesIn(container)),

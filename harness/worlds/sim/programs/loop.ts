@@ -14,7 +14,7 @@ import { catchErrors, type ErrorCatcher, type Origin } from '../../common/uncaug
 import { noteEventEnd, noteEventStart } from '../activity.ts';
 import { TooManyEvents } from '../event-loop.ts';
 import type { Scheduler } from '../scheduler.ts';
-import type { RunningProgram } from './machine.ts';
+import type { ClockTrap, RunningProgram } from './machine.ts';
 
 // Captured before a simulated program or a fake timer can replace it.
 const realImmediate = boundEarly(timers.setImmediate);
@@ -41,6 +41,8 @@ export class ProgramLoop implements ErrorCatcher {
   events = 0;
   /** Is told of each event before it runs, and may end the run by throwing. */
   watch: ((node: NodeId, number: number) => void) | undefined;
+  /** Only if all programs but the clients are Linux programs. It is set from one of their events until other code may run. */
+  clockTrap: ClockTrap | undefined;
   private readonly scheduler: Scheduler;
   private readonly maxEvents: number;
   private failure: { readonly error: unknown } | undefined;
@@ -87,6 +89,7 @@ export class ProgramLoop implements ErrorCatcher {
   /** Runs `action` as an event of `process`. A scheduler entry may call this once, as its last step. */
   enter(process: Runnable, action: () => void): void {
     this.countEvent(process);
+    this.clockTrap?.set(!process.running.usesMicrotasks);
     this.watch?.(process.id, this.events);
     this.current = process;
     // A server has a limit of its own.
@@ -141,6 +144,8 @@ export class ProgramLoop implements ErrorCatcher {
       }
     } catch (error) {
       this.fail(error);
+    } finally {
+      this.clockTrap?.set(false);
     }
     return this.failure !== undefined && this.current === undefined;
   }

@@ -58,7 +58,15 @@ export async function createProgramWorld(
   const { scheduler, loop } = kernel;
   const clients = createClients(kernel, deployment.clients);
   const { watchEvents } = options;
-  const watched = { now: clients.now, sinceBoot: () => scheduler.now, soFar: recorder.soFar };
+  const [clockTrap, ...otherTraps] = deployed.map(([, { program }]) => program.clockTrap);
+  // A stop may start a debugger.
+  if (stop === undefined && !otherTraps.includes(undefined)) loop.clockTrap = clockTrap;
+  const watched = {
+    now: clients.now,
+    sinceBoot: () => scheduler.now,
+    soFar: recorder.soFar,
+    realMs: loop.clockTrap?.realMs,
+  };
   loop.watch = watchEvents && ((node, number) => watchEvents(node, number, watched));
   const logs = createLogs(options, deployment, clients);
   const noteClientError = noteClientErrors(options, clients.now, logs.mask);

@@ -50,6 +50,7 @@ async function startAlone(kernel: Kernel, id: NodeId, options: LinuxOptions): Pr
   const startSaver = new StartSaver();
   const linux = await linuxProgram({ ...options, healthCheck: undefined, startSaver });
   const program: Program = { ...linux, start: (machine) => linux.start(watched(machine, startSaver)) };
+  kernel.loop.clockTrap = linux.clockTrap;
   const exited = (): void => {
     startSaver.isOver = true;
   };

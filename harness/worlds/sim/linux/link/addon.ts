@@ -26,6 +26,10 @@ export interface Addon {
   /** Removes the real processes that have exited. */
   reap(kernel: Handle): void;
   stop(kernel: Handle): void;
+  /** With 1, this thread traps `rdtsc` as the kernels do, until 0 is given or it reads a clock. See `traps.c`. */
+  trapClock(isOn: 0 | 1): void;
+  /** The microseconds of `process.hrtime`. That trap stays. */
+  readClock(): number;
   /** `lseek`, which Node.js lacks. */
   seek(descriptor: number, offset: number, whence: number): number;
 }
@@ -41,7 +45,8 @@ export const kernelBuild: Build = {
   name: 'linux',
   sourceRoot: fileURLToPath(new URL('../kernel', import.meta.url)),
   products: {
-    'addon.node': { folders: ['addon'], flags: ['-shared', '-fPIC'] },
+    // Its signal handler must outlive the thread that has loaded it.
+    'addon.node': { folders: ['addon'], flags: ['-shared', '-fPIC', '-Wl,-z,nodelete'] },
     'pitchpole-kernel': {
       folders: ['core', 'files', 'processes', 'sockets', 'x86-64'],
       flags: ['-g', '-fno-strict-aliasing', ...withoutLibrary, ...kernelCompilerFlags],

@@ -4,6 +4,8 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
+#include <time.h>
 #include <unistd.h>
 
 typedef struct {
@@ -125,12 +127,33 @@ static napi_value seek(napi_env env, napi_callback_info info) {
   return to_number(env, lseek(number_at(arguments, 0), number_at(arguments, 1), number_at(arguments, 2)));
 }
 
+static napi_value set_clock_trap(napi_env env, napi_callback_info info) {
+  trap_clock(number_at(arguments_of(env, info), 0));
+  return NULL;
+}
+
+static napi_value read_clock(napi_env env, napi_callback_info info) {
+  (void)info;
+  struct timespec time;
+  // The function of this name would use `rdtsc`.
+  syscall(SYS_clock_gettime, CLOCK_MONOTONIC, &time);
+  return to_number(env, time.tv_sec * 1000000L + time.tv_nsec / 1000);
+}
+
 __attribute__((visibility("default"))) napi_value napi_register_module_v1(napi_env env, napi_value exports) {
   static const struct {
     const char *name;
     napi_callback function;
-  } all[] = {{"launch", launch}, {"exchange", exchange}, {"pidOf", pid_of}, {"forksOf", forks_of},
-             {"reap", reap},     {"stop", stop},         {"seek", seek},    {"copyReached", copy_reached}};
+  } all[] = {{"launch", launch},
+             {"exchange", exchange},
+             {"pidOf", pid_of},
+             {"forksOf", forks_of},
+             {"reap", reap},
+             {"stop", stop},
+             {"seek", seek},
+             {"copyReached", copy_reached},
+             {"trapClock", set_clock_trap},
+             {"readClock", read_clock}};
   for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
     napi_value function;
     napi_create_function(env, all[i].name, strlen(all[i].name), all[i].function, NULL, &function);

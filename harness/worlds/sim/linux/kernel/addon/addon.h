@@ -25,3 +25,11 @@ void stop_kernel(Kernel *kernel);
 // cores.c
 void share_core(Kernel *kernel);
 void leave_core(void);
+
+// traps.c
+// Call it in each thread before the others.
+void prepare_traps(void);
+// This trap ends with `exec`.
+void trap_cpuid(bool is_on);
+// A child process would inherit this one, and die of it.
+void trap_clock(bool is_on);

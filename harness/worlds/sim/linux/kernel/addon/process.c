@@ -59,6 +59,7 @@ static int launch_with(Kernel *kernel, const char *path, int memory) {
 }
 
 int launch_kernel(Kernel *kernel, const char *path) {
+  prepare_traps();
   int memory = memfd_create("pitchpole-mailbox", MFD_CLOEXEC);
   if (memory < 0) return errno;
   int error = launch_with(kernel, path, memory);
@@ -79,6 +80,7 @@ bool reap_processes(Kernel *kernel) {
 
 void pass_turn(Kernel *kernel) {
   share_core(kernel);
+  trap_cpuid(true);
   __atomic_store_n(&kernel->mailbox->turn, KERNELS_TURN, __ATOMIC_RELEASE);
   syscall(SYS_futex, &kernel->mailbox->turn, FUTEX_WAKE, 1);
 }
@@ -111,4 +113,5 @@ void stop_kernel(Kernel *kernel) {
   munmap(kernel->mailbox, sizeof *kernel->mailbox);
   kernel->mailbox = NULL;
   leave_core();
+  trap_cpuid(false);
 }
