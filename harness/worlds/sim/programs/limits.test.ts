@@ -10,7 +10,7 @@ import { deployed, ms, startToy } from './testing/toy-system.ts';
 const mebibyte = 2 ** 20;
 
 async function writeMebibytes(count: number): Promise<void> {
-  const source = `for (let i = 0; i < ${count}; i++) try { require('fs').appendFileSync('log', Buffer.alloc(2 ** 20)); } catch {}`;
+  const source = `for (let i = 0; i < ${count}; i++) try { require('fs').appendFileSync('log', Buffer.alloc(2 ** 20, 1)); } catch {}`;
   const bed = createBed({ limits: { ...noLimits, files: 8 * mebibyte } });
   onTestFinished(bed.close);
   bed.add('api', nodeProgram(writeProject({ 'main.cjs': source })));
