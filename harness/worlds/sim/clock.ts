@@ -24,6 +24,8 @@ export interface SimClock extends Clock {
   due(after: Nanos): Nanos;
   /** After a power loss, the monotonic clock gets a new origin. The wall clock keeps running. */
   reboot(): void;
+  /** Gives the monotonic clock the origin with which it is this far ahead of the wall clock. */
+  setMonotonicLead(lead: Nanos): void;
   /** Reads as `until` until the scheduler catches up. Used while a handler is stalled (`stalls.ts`). */
   runAhead(until: Nanos): void;
   /** Follows a reading. See `ClockOptions.tickChance`. It never puts the clock more than a millisecond ahead. */
@@ -62,6 +64,9 @@ export function createClock(scheduler: Scheduler, random: Random, options: Clock
     },
     reboot() {
       base = randomOrigin() - elapsed();
+    },
+    setMonotonicLead(lead) {
+      base = now() + lead - elapsed();
     },
     runAhead(until) {
       ahead = until;

@@ -46,11 +46,13 @@ export async function linuxProgram(first: LinuxOptions): Promise<LinuxProgram> {
       files: () => (tree?.dataFolder === undefined ? [] : entriesIn(tree, tree.dataFolder)),
     },
     start(machine) {
-      cpus ??= machine.random.pick(cpuCounts);
+      if (machine.incarnation > 1) options = { ...options, savedStart: undefined };
+      const { savedStart } = options;
+      if (savedStart !== undefined) machine.clock.setMonotonicLead(savedStart.monotonicLead);
+      cpus ??= savedStart?.cpus ?? machine.random.pick(cpuCounts);
       if (isRecreated && options.changesHostname)
         options = { ...options, hostname: `c${machine.random.int(0, 999_999_999)}` };
-      if (machine.incarnation > 1) options = { ...options, savedStart: undefined };
-      tree ??= new Tree(machine, options, cpus, options.savedStart?.tree);
+      tree ??= new Tree(machine, options, cpus, savedStart?.tree);
       tree.attach(machine, options, cpus, isRecreated);
       isRecreated = false;
       container = new Container({ machine, options, tree, cpus }, host, receive);

@@ -42,10 +42,8 @@ export const candidatesFor = (name: string, { PATH = '' }: Readonly<Record<strin
 export function startCommand(caller: Caller): Reply {
   const { options, machine } = caller.system;
   const { args, isOfHealthCheck } = caller.process;
-  if (options.savedStart !== undefined && !isOfHealthCheck) {
-    const saved = resume(caller, options.savedStart);
-    return execute(caller, saved.path, saved.args, saved.environment);
-  }
+  if (options.savedStart !== undefined && !isOfHealthCheck)
+    return resume(caller, options.savedStart, (exec) => execute(caller, exec.path, exec.args, exec.environment));
   const variables = {
     HOSTNAME: options.hostname ?? machine.id,
     ...assertionVariables(options.environment),

@@ -6,6 +6,7 @@ import { seconds } from '#harness/core/model/define';
 import type { NodeId } from '#harness/core/model/types';
 import { clientsId } from '#harness/core/model/world';
 import { epochMs as usualEpochMs } from '../../clock.ts';
+import { startJitterDefault } from '../../options.ts';
 import { createKernel, type Kernel } from '../../programs/kernel.ts';
 import { limitsFor } from '../../programs/limits.ts';
 import type { Endpoint, Machine, Program } from '../../programs/machine.ts';
@@ -13,7 +14,6 @@ import type { LinuxOptions } from '../options.ts';
 import { linuxProgram } from '../program.ts';
 import { type SavedStart, StartSaver } from './saved-start.ts';
 
-/** It takes place this long before the runs, so that no file or certificate is from their future. */
 const longestRehearsal = seconds(120);
 
 const neverStarted: Program = {
@@ -31,8 +31,7 @@ export async function rehearse(
   containers: ReadonlyMap<NodeId, LinuxOptions | undefined>,
   epochMs = usualEpochMs,
 ): Promise<Map<NodeId, SavedStart>> {
-  const clock = { epochMs: epochMs - longestRehearsal / 1e6 };
-  const kernel = createKernel({ seed: 0, runsLinuxPrograms: true, clock }, containers.size + 1);
+  const kernel = createKernel({ seed: 0, runsLinuxPrograms: true, clock: { epochMs } }, containers.size + 1);
   const savers = new Map<NodeId, StartSaver>();
   try {
     for (const [id, options] of [[clientsId, undefined] as const, ...containers]) {
@@ -55,7 +54,9 @@ async function startAlone(kernel: Kernel, id: NodeId, options: LinuxOptions): Pr
     startSaver.isOver = true;
   };
   const observer = { printed() {}, exited };
-  kernel.addHost({ id, program, observer, hasExactClock: true, limits: limitsFor(undefined) }).restart();
+  const host = kernel.addHost({ id, program, observer, limits: limitsFor(undefined) });
+  // As in a run, no two start at one time. A shell seeds its random numbers with that.
+  kernel.scheduler.at(host.random.split('start').int(0, startJitterDefault), () => host.restart(), undefined);
   return startSaver;
 }
 
@@ -67,7 +68,7 @@ async function runUntilOver(
   scheduler.at(longestRehearsal, () => (isLate = true), undefined);
   await loop.run(() => {
     for (const host of internet.hosts) if (savers.get(host.id)?.isOver) host.terminate();
-    return isLate || !internet.hosts.some((host) => host.up());
+    return isLate || savers.values().every(({ isOver }) => isOver);
   });
 }
 

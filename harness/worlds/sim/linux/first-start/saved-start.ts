@@ -1,11 +1,13 @@
 /**
  * A container at the moment at which its entry point has done its work, such as `initdb`, and runs the server in its own place. If no
- * other process is left then, the files and that one `exec` are all that it has. So another run can begin there, without noticing.
+ * other process is left then, the files and that one `exec` are all that it has. So another run can begin there. To the server, that is a pause
+ * before its first instruction.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { pick } from 'es-toolkit';
+import type { Nanos } from '#harness/core/model/types';
 import type { Machine } from '../../programs/machine.ts';
-import type { Caller } from '../calls/call.ts';
+import type { Caller, Reply } from '../calls/call.ts';
 import type { SavedTree } from '../files/tree.ts';
 import { descriptorsOf, familyOf } from '../proc/kernel-state.ts';
 import type { Process } from '../system.ts';
@@ -16,6 +18,12 @@ export interface SavedStart {
   readonly exec: Exec;
   readonly process: Pick<Process, (typeof keptFields)[number]>;
   readonly workingFolder: string;
+  /** The entry point may have passed this number on. */
+  readonly cpus: number;
+  /** On the node's wall clock. */
+  readonly savedAt: Nanos;
+  /** How far its monotonic clock was ahead of that. */
+  readonly monotonicLead: Nanos;
   /** What the container has told its machine until then, such as its output. */
   readonly reports: readonly Report[];
 }
@@ -28,7 +36,18 @@ export interface Exec {
 
 export type Report = (machine: Machine) => void;
 
-const keptFields = ['umask', 'uid', 'gid', 'realUid', 'realGid', 'savedUid', 'savedGid', 'groups', 'settings'] as const;
+const keptFields = [
+  'umask',
+  'uid',
+  'gid',
+  'realUid',
+  'realGid',
+  'savedUid',
+  'savedGid',
+  'groups',
+  'settings',
+  'startedAt',
+] as const;
 
 /** Below this number of calls of the simulator, nothing is worth skipping. A server makes as many with several threads. */
 const manyCalls = 500;
@@ -56,26 +75,42 @@ export class StartSaver {
     if (this.isOver || this.calls < manyCalls || process.id !== this.first.id || system.processes.size > 1) return;
     const workingFolder = system.tree.visiblePathOf(process.workingFolder);
     if (workingFolder === undefined || !isDeepStrictEqual(inheritanceOf(caller), this.first.inheritance)) return;
-    const kept = pick(process, keptFields);
-    this.saved = { tree: system.tree.save(), exec, process: kept, workingFolder, reports: [...this.reports] };
+    const { tree, cpus, machine } = system;
+    const savedAt = machine.clock.now();
+    this.saved = {
+      tree: tree.save(),
+      exec,
+      process: pick(process, keptFields),
+      workingFolder,
+      cpus,
+      savedAt,
+      monotonicLead: machine.clock.monotonic() - savedAt,
+      reports: [...this.reports],
+    };
   }
 }
 
 /** What else lasts through `exec`. It is not saved, so it must be as it was at the start. */
 function inheritanceOf({ system, process }: Caller): unknown {
-  const { group, session, threads } = familyOf(system, process);
+  const { group, session, hasAlarm, hasIpc, threads } = familyOf(system, process);
   return {
     descriptors: descriptorsOf(system, process).filter(({ flags }) => !(flags & Open.closeOnExec)),
     signals: threads.map(({ signals }) => signals),
     limits: process.limits,
     group,
     session,
+    hasAlarm,
+    hasIpc,
   };
 }
 
-/** Makes a new process the saved one. Returns what it is to execute. */
-export function resume({ system, process }: Caller, saved: SavedStart): Exec {
-  for (const report of saved.reports) report(system.machine);
-  Object.assign(process, saved.process, { workingFolder: system.tree.find(saved.workingFolder) });
-  return saved.exec;
+/** Makes a new process the saved one. It goes on when its clock has reached the saved time, so that no file is from the future. */
+export function resume({ system, process }: Caller, saved: SavedStart, execute: (exec: Exec) => void): Reply {
+  const { machine, tree, post } = system;
+  for (const report of saved.reports) report(machine);
+  machine.substitute(`the first start was reused, up to the \`exec\` of \`${saved.exec.path}\``);
+  Object.assign(process, saved.process, { workingFolder: tree.find(saved.workingFolder) });
+  execute(saved.exec);
+  machine.after(saved.savedAt - machine.clock.now(), () => post('finish', [process.id, 0]));
+  return 'wait';
 }

@@ -28,6 +28,9 @@ export interface Family {
   readonly group: number;
   readonly session: number;
   readonly cpuTime: number;
+  readonly hasAlarm?: boolean;
+  /** Whether its container has any object of System V. */
+  readonly hasIpc?: boolean;
   readonly threads: readonly ThreadState[];
 }
 
@@ -91,7 +94,8 @@ export function familyOf(system: System, process: Process): Family {
       caught: record.readBigUInt64LE(32),
     },
   }));
-  return { parent: values[0], group: values[1], session: values[2], cpuTime: values[3], threads };
+  const [parent, group, session, cpuTime, alarms, ipc] = values;
+  return { parent, group, session, cpuTime, hasAlarm: alarms === 1, hasIpc: ipc === 1, threads };
 }
 
 function ask({ link, processes }: System, command: 'descriptors' | 'threads', { id }: Process) {

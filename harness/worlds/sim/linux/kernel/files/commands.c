@@ -60,8 +60,11 @@ static void list_threads(const Process *process) {
   }
   size_t count = 0;
   for (const Thread *thread = threads; thread != NULL; thread = thread->next) count += thread->process == process;
-  Values family =
-      VALUES(process->parent == NULL ? 1 : process->parent->id, process->group, process->session, process->cpu_time);
+  bool has_alarm = false;
+  for (size_t i = 0; i < COUNT_OF(process->alarms); i++) has_alarm |= process->alarms[i].timer.is_armed;
+  int parent = process->parent == NULL ? 1 : process->parent->id;
+  bool has_ipc = has_segments() || has_semaphores();
+  Values family = VALUES(parent, process->group, process->session, process->cpu_time, has_alarm, has_ipc);
   ThreadReport *report = (ThreadReport *)add_notice(NOTICE_RESULT, family, count * sizeof *report)->bytes;
   for (const Thread *thread = threads; thread != NULL; thread = thread->next) {
     if (thread->process != process) continue;

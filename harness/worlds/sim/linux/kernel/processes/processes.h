@@ -247,9 +247,11 @@ void remove_regions(unsigned long start, unsigned long end);
 
 // segments.c
 void note_detachment(Segment *segment);
+bool has_segments(void);
 
 // semaphores.c
 void undo_semaphores(void);
+bool has_semaphores(void);
 
 // futex.c
 FutexKey futex_key(const void *address, bool is_private);

@@ -113,3 +113,7 @@ SYSCALL(shmctl, int id, int command, struct shmid64_ds *status) {
     return -EINVAL;
   }
 }
+
+bool has_segments(void) {
+  return segments.first != NULL;
+}

@@ -228,3 +228,7 @@ SYSCALL(semctl, int id, int index, int command, void *argument) {
     return control_one(set, index, command, (long)argument);
   }
 }
+
+bool has_semaphores(void) {
+  return sets.first != NULL;
+}

@@ -1,7 +1,10 @@
 // Calls that follow one of their kind, and so may not wait for the simulator. Also a start that can be reused.
 #include "cases.h"
 #include <limits.h>
+#include <sys/sem.h>
+#include <sys/shm.h>
 #include <sys/uio.h>
+#include <time.h>
 
 static int lock_byte(int file, int command, short type, long at) {
   return fcntl(file, command, &(struct flock){.l_type = type, .l_start = at, .l_len = 1});
@@ -108,6 +111,16 @@ CASE(synchronous_later_write) {
   pause();
 }
 
+static long count_cpus(void) {
+  return sysconf(_SC_NPROCESSORS_ONLN);
+}
+
+static long read_clock(clockid_t clock) {
+  struct timespec time;
+  clock_gettime(clock, &time);
+  return time.tv_sec * 1000000000 + time.tv_nsec;
+}
+
 // Does the work of an entry point, and then what its argument says. The server is the next case.
 CASE(entry_point) {
   bool is_new = mkdir("db", 0700) == 0;
@@ -118,6 +131,11 @@ CASE(entry_point) {
     dprintf(creat("db/id", 0640), "%u", id);
     link("db/id", "db/alias");
     put_file("/tmp/settings", "made");
+    sleep(3);
+    FILE *facts = fopen("/tmp/facts", "w");
+    fprintf(facts, "%ld %ld %ld", count_cpus(), read_clock(CLOCK_REALTIME), read_clock(CLOCK_MONOTONIC));
+    fclose(facts);
+    printf("at %ld\n", read_clock(CLOCK_REALTIME));
     close_range(3, ~0U, 0);
     puts("initialized");
   }
@@ -128,6 +146,9 @@ CASE(entry_point) {
     close(listener);
   }
   if (strcmp(arguments[0], "forks") == 0) CHILD(pause());
+  if (strcmp(arguments[0], "sets an alarm") == 0) alarm(1000);
+  if (strcmp(arguments[0], "shares memory") == 0) shmget(IPC_PRIVATE, 4096, 0600);
+  if (strcmp(arguments[0], "has a semaphore") == 0) semget(IPC_PRIVATE, 1, 0600);
   if (strcmp(arguments[0], "redirects") == 0) dup2(1, 2);
   if (strcmp(arguments[0], "ignores") != 0) signal(SIGPIPE, SIG_DFL);
   chdir("db");
@@ -140,6 +161,10 @@ CASE(initialized_server) {
   stat("id", &status);
   printf("%s %s %d %o %ld %d\n", arguments[0], getenv("A"), getuid(), status.st_mode, status.st_nlink,
          status.st_mtime <= time(NULL));
+  long cpus = 0, wall = 0, monotonic = 0;
+  fscanf(fopen("/tmp/facts", "r"), "%ld %ld %ld", &cpus, &wall, &monotonic);
+  long waited = read_clock(CLOCK_REALTIME) - wall, skew = read_clock(CLOCK_MONOTONIC) - monotonic - waited;
+  printf("same CPUs %d, clocks go on %d\n", cpus == count_cpus(), waited >= 0 && waited < 1e9 && labs(skew) < 1e8);
   show_file("/tmp/settings");
   show_file("alias");
   put_file("id", "changed");
