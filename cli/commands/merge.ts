@@ -102,12 +102,10 @@ export async function merge(context: Context, folders: readonly string[], flags:
     const findings = merged.findings.map((finding) => withMovedLogs(withAcceptance(finding, parts), store.folder));
     const copied = withFiles({ ...merged, findings, id: store.id }, copyToStore, store.folder);
     for (const shard of newest) logsOfErrors(shard.folder, shard.suite).forEach(copyToStore);
-    const { suite } = await withOmitted(
-      context,
-      withReadableHistories(context, copied, store.folder),
-      store.folder,
-      flags.config,
-    );
+    const { suite } = await withOmitted(context, withReadableHistories(context, copied, store.folder), store.folder, {
+      config: flags.config,
+      workers: settings.workers,
+    });
     const environment = { ...suite.environment, ...(replaced.length > 0 && { retries: replaced.join(' ') }) };
     return { ...suite, environment, findings: suite.findings.map(show) };
   });

@@ -26,7 +26,10 @@ export async function report(context: Context, run: string | undefined, { out, c
   const { settings } = resolveSettings({ out }, context.variables, { ...project.config });
   const root = resolve(context.folder, settings.out);
   const folder = run === undefined ? newest(root, settings.out) : folderOf(run, root, context.folder);
-  const { suite, incomplete } = await withOmitted(context, readSuite(folder), folder, config);
+  const { suite, incomplete } = await withOmitted(context, readSuite(folder), folder, {
+    config,
+    workers: settings.workers,
+  });
   const patterns = suite.findings.map(({ pattern }) => pattern.id);
   refuseForeign(reservedIn(folder, patterns).filter((path) => /\.(html|js|xml)$/.test(path)));
   // The original page shows histories that a new one would lack.

@@ -68,12 +68,32 @@ it.each([
   expect(await cli(line)).toMatchObject({ code });
 });
 
-it('writes the same pages again', async () => {
-  copy('again');
-  rmSync(join(folder, 'again/a-p0.html'));
-  expect(await cli('report again')).toMatchObject({ code: 0, err: expect.not.stringContaining('Warning') });
-  const markup = (run: string) => read(`${run}/a-p0.html`).replace(/.*<body>|<template.*/gs, '');
-  expect(markup('again')).toBe(markup('large'));
+it.each([0, 2])(
+  'writes the same pages again with %i workers',
+  async (workers) => {
+    const again = `again-${workers}`;
+    copy(again);
+    rmSync(join(folder, again, 'a-p0.html'));
+    writeFileSync(join(folder, `${again}.config.ts`), forgetfulConfig.replace('workers: 0', `workers: ${workers}`));
+    expect(await cli(`report ${again} --config ${again}.config.ts`)).toMatchObject({
+      code: 0,
+      err: expect.not.stringContaining('Warning'),
+    });
+    const markup = (run: string) => read(`${run}/a-p0.html`).replace(/.*<body>|<template.*/gs, '');
+    expect(markup(again)).toBe(markup('large'));
+  },
+  120_000,
+);
+
+it('keeps the pages if their runs now end with an error', async () => {
+  copy('throws');
+  const config = forgetfulConfig.replace('const values = new Map();', "throw new Error('no values');");
+  writeFileSync(join(folder, 'throws.config.ts'), config);
+  expect(await cli('report throws --config throws.config.ts')).toMatchObject({
+    code: 0,
+    err: expect.stringMatching(/Warning: pitchpole cannot regenerate .* could not be regenerated either/),
+  });
+  expect(read('throws/a-p0.html')).toBe(read('large/a-p0.html'));
 });
 
 /** Copies the large suite, and changes the placeholder of one history. */

@@ -6,11 +6,12 @@ import { withFewAnomalies } from '../../harness/loop/results/runs.ts';
 import { type Context, perform as performInLoop, runChecked, runTest } from '../../harness/loop/workers/perform.ts';
 import type { ProgressListener, Task, TaskResult } from '../../harness/loop/workers/task.ts';
 import type { TestNames } from '../../harness/run/registry.ts';
+import { replay } from '../../harness/run/replay.ts';
 import { scenarioOf } from '../../harness/run/run-config.ts';
 import { tryCrashes } from './disk-points/crash-trials.ts';
 import { tryFaultPlans } from './disk-points/fault-plans.ts';
 import type { Registry } from './find-test.ts';
-import { findTest, testUnder } from './find-test.ts';
+import { findTest, originOf, testUnder } from './find-test.ts';
 import { classify } from './pairs/searched.ts';
 import type { RunResult } from './results.ts';
 import { pathsOf } from './simulated/corpus.ts';
@@ -42,6 +43,10 @@ export async function perform(
       return crashTrials(context, task.seed, task.count);
     case 'stability':
       return measureRecovery(named, task.seed, task.plan, overrides, registry);
+    case 'replay': {
+      const { run } = await replay({ ...originOf(task.header, registry), registries: registry, messages: false });
+      return { kind: 'replay', run };
+    }
     default:
       return performInLoop(context, task);
   }

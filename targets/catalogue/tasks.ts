@@ -1,5 +1,6 @@
 /** The tasks that the catalogue sends to the workers, besides those of the loop. `perform.ts` executes them. */
 import type { FaultPlan } from '../../harness/core/model/target.ts';
+import type { History, HistoryHeader } from '../../harness/core/model/types.ts';
 import type { Pool as BasePool, CrashResult, Planned, TaskBase } from '../../harness/loop/workers/task.ts';
 import type { TestNames } from '../../harness/run/registry.ts';
 import type { CrashTrials } from './disk-points/crash-trials.ts';
@@ -29,6 +30,11 @@ export type CatalogueTask = TaskBase &
         readonly kind: 'stability';
         readonly seed: number;
         readonly plan: StabilityPlan;
+      }
+    | {
+        /** Repeats the run of a stored history, without its messages. */
+        readonly kind: 'replay';
+        readonly header: HistoryHeader;
       }
   );
 
@@ -62,4 +68,10 @@ export interface SharedRun {
   readonly kept?: RunResult;
 }
 
-export type CatalogueResult = BatchResult | FaultPlansResult | CrashTrials | StabilityResult | CrashResult;
+interface ReplayResult {
+  readonly kind: 'replay';
+  readonly run: RunResult & { readonly history: History };
+}
+
+export type CatalogueResult =
+  BatchResult | FaultPlansResult | CrashTrials | StabilityResult | ReplayResult | CrashResult;
