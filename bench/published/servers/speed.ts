@@ -39,7 +39,7 @@ interface OnContainers {
 
 const head = [
   ...['server', 'trial (s)', 'other checkout', 'times cheaper', 'in the worst run', "servers' share"],
-  ...['start (s)', 'on containers', 'faults per minute', 'on containers', 'times as many'],
+  ...['start (s)', 'a later one', 'on containers', 'faults per minute', 'on containers', 'times as many'],
 ];
 
 export async function compareSpeeds(names: readonly string[], options: SpeedOptions): Promise<void> {
@@ -49,13 +49,14 @@ export async function compareSpeeds(names: readonly string[], options: SpeedOpti
     const server = await prepare(name);
     const pairs = await simulatedPairs(server, options);
     const real = options.world === 'sim' ? undefined : await onContainers(server, options);
+    const later = real && (await laterStart(server, options));
     const middle = (field: keyof Simulated): number => median(pairs.map(({ own }) => own[field]));
     const gains = pairs.flatMap(({ own, other }) => (other === undefined ? [] : other.trial / own.trial));
     const perMinute = (60 * middle('faults')) / middle('trial');
     const ofCheckout = [median(pairs.flatMap(({ other }) => other?.trial ?? [])), median(gains), Math.min(...gains)];
     const lead = real && perMinute / real.faultsPerMinute;
     const figures = [middle('trial'), ...ofCheckout, middle('servers') / middle('trial'), middle('start')];
-    print([name, ...[...figures, real?.start, perMinute, real?.faultsPerMinute, lead].map(cellOf)]);
+    print([name, ...[...figures, later, real?.start, perMinute, real?.faultsPerMinute, lead].map(cellOf)]);
     if (gains.length > 0) ratios.toCheckout.push(median(gains));
     if (lead !== undefined) ratios.toContainers.push(lead);
   }
@@ -78,6 +79,13 @@ async function simulatedPairs(
     pairs.push({ ...other, own: await simulated(server, options) });
   }
   return pairs;
+}
+
+/** The mean of a worker's second and third start. Their code is compiled, and they reuse the files of the first. */
+async function laterStart(server: Prepared, options: SpeedOptions): Promise<number> {
+  const first = await simulated(server, { ...options, seed: '1', seeds: '1' });
+  const three = await simulated(server, { ...options, seed: '1', seeds: '3' });
+  return (3 * three.start - first.start) / 2;
 }
 
 function stepsFileOf({ root, pattern }: Prepared): string {
