@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { consensus, httpClient, keyValue } from '../../api/index.ts';
 import { fault } from '../../checkers/lib/history.fixture.ts';
+import { caveatsIn } from '../../harness/core/faults/caveats.ts';
 import { milliseconds } from '../../harness/core/model/define.ts';
 import { stepNote } from '../../harness/core/search/round.ts';
 import { endOfBackoff } from '../../workloads/search/play/backoff.ts';
@@ -140,6 +141,7 @@ it.each([
     valid,
     uses,
   ]);
+  expect(caveatsIn(run.history)).toEqual([]);
 });
 
 it('spares a `*.pid` file only where a crash would leave it empty', async () => {

@@ -80,6 +80,11 @@ describe('without `repairsTornWrites`', () => {
     expect(exemptions).toHaveProperty(['damaged-node']);
   });
 
+  it('that refusal makes the pass partial', async () => {
+    const { verdicts } = await play(storeWith([neverSyncs], { survives: 'power-loss' }), busy);
+    expect(untestedOf(verdicts)).toContainEqual(expect.stringContaining('did not work again after a power cut'));
+  });
+
   it('that refusal fails if the store has promised the repair', async () => {
     const service = storeWith([neverSyncs], { survives: 'power-loss', repairsTornWrites: true });
     expect((await play(service, busy)).anomalies).toContain('no-recovery');

@@ -7,6 +7,7 @@
 
 import { exemptionNote } from '../../core/exemptions/exemptions.ts';
 import { describeExit, signatureOf } from '../../core/exemptions/fatal-exits.ts';
+import { caveatNote } from '../../core/faults/caveats.ts';
 import { serviceOf } from '../../core/faults/topology.ts';
 import { damagedNodes, deathsOf, isRestarted, isReversible, lastChangeOf } from '../../core/measure/deaths.ts';
 import { formatDuration, truncate } from '../../core/measure/format.ts';
@@ -102,13 +103,20 @@ export async function playRecovery(plan: RecoveryPlan, controls: StepControls): 
     requireNoExit(phase);
   } catch (error) {
     if (error instanceof StaysBroken) controls.note(noRecoveryNote, error.failure);
-    if (error instanceof LegalRefusal) controls.note(exemptionNote, 'refusal-after-damage');
+    if (error instanceof LegalRefusal) noteRefusal(controls);
     outcome = outcomeOf(error);
   } finally {
     patience.stop();
   }
   controls.note(recoveryNote, outcome);
   return outcome;
+}
+
+/** A refusal is the right answer to damage. After a mere power cut, it has kept the checkers from the data. */
+function noteRefusal({ note, soFar }: StepControls): void {
+  note(exemptionNote, 'refusal-after-damage');
+  if (damagedNodes(soFar()).length > 0) return;
+  note(caveatNote, 'the service did not work again after a power cut had torn a write, so its data was not read');
 }
 
 function outcomeOf(error: unknown): RecoveryOutcome {
