@@ -165,6 +165,8 @@ export interface Plan extends Behavior {
   readonly topology: string;
   /** How the clients write, as a clause. */
   readonly writing: string;
+  /** What they must ask for to write as the application does. Default: the values of `--writes`. */
+  readonly writes?: Writes;
   /** What it calls its own coordinators, and how many of them it needs. Default for `quorum`: a majority. */
   readonly coordinators?: { readonly name: string; readonly quorum?: number };
   /** Whether it keeps its state in another database, such as etcd, if its members connect to one. Default: false. */

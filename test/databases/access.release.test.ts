@@ -46,6 +46,35 @@ test("clients write to the application's database, even if a job creates it late
   expect((await run(['run', '--list'], folder)).err).toMatch(/in `orders`\. .*synchronous_commit=off/);
 });
 
+const initialized = (folder: string, script: string): void => writeFileSync(join(folder, 'init.sql'), script);
+const withScript = { volumes: ['./init.sql:/docker-entrypoint-initdb.d/init.sql:ro'] };
+
+test("a setting of the application's role alone is tested, and named with its line", async () => {
+  const db = { image: 'postgres:15', environment: { POSTGRES_PASSWORD: 'pw' }, ...withScript };
+  const folder = await stackOf('postgres', { db });
+  initialized(folder, 'create role web login;\nalter role web set synchronous_commit = false;\n');
+  const { settings, out, err } = await runStack(folder, ['db/power-loss']);
+  expect(err).toContain('with `synchronous_commit=off`, as the role web does');
+  expect(settings).toEqual({ 'db/power-loss': expect.arrayContaining(['synchronous_commit']) });
+  expect(out).toContain('init.sql:2');
+});
+
+test.each([
+  ['postgres', 'postgres:15', { POSTGRES_PASSWORD: 'pw' }, 'create unlogged table carts (id int);'],
+  [
+    'mysql',
+    'mysql:9.6',
+    { MYSQL_ROOT_PASSWORD: 'pw', MYSQL_DATABASE: 'shop' },
+    'create table shop.carts (id int) engine = memory;',
+  ],
+] as const)('a table of %s that a crash empties makes the pass partial', async (family, image, environment, script) => {
+  const folder = await stackOf(family, { db: { image, environment, ...withScript } });
+  initialized(folder, script);
+  const { code, out } = await runStack(folder, ['db/restart']);
+  expect(code, out).toBe(0);
+  expect(out).toMatch(/PASS \(partial\).*were not tested \(carts\)/s);
+});
+
 test('a login without ROLE is enough, and no test shows the password of another database', async () => {
   const folder = await stackOf('redis', {
     first: redis('--user default off --user app on ">first-Pw7" ~* +@all -@dangerous +info'),

@@ -1,5 +1,5 @@
 /** Turns a cluster into what its tests need: who does what, where the data is, and the advice with its lines. */
-import { mapValues, uniqBy } from 'es-toolkit';
+import { mapValues, omit, uniqBy } from 'es-toolkit';
 import type { Coordinators, DatabaseLayout } from '../../core/model/database.ts';
 import type { Examination, ExaminedProcess } from '../../core/model/stack/examination.ts';
 import type { SystemContainer } from '../../core/model/target.ts';
@@ -43,7 +43,8 @@ export async function planned(stack: OpenStack, settled: Settled, cluster: Clust
     const added = await stack.examiner.addedPaths(node);
     storage[node] = storageOf(family.dataFoldersOf(server), containerOf(stack, node), examined(node), added);
   }
-  return { ...cluster, writes, storage, plan: family.plan(instances, writes) };
+  const plan = family.plan(instances, writes);
+  return { ...cluster, writes: plan.writes ?? writes, storage, plan };
 }
 
 const isCoordinator = ({ kind }: Pick<Instance<unknown>, 'kind'>): boolean =>
@@ -61,7 +62,8 @@ export interface Parts {
 
 export function foundDatabase(stack: OpenStack, cluster: Planned, { store, entries, locate }: Parts): FoundDatabase {
   const { family, servers, plan, writes } = cluster;
-  const { name = family.name, topology, writing, advice, coordinators: _, usesStore: __, ...behavior } = plan;
+  const { name = family.name, topology, writing, advice, ...rest } = plan;
+  const behavior = omit(rest, ['coordinators', 'usesStore', 'writes']);
   const members = nodesOf(membersOf(cluster));
   const coordinators = coordinatorsOf(cluster, store);
   const own = servers.filter(({ description: { kind } }) => kind === 'router' || kind === 'gateway');

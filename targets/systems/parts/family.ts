@@ -12,6 +12,19 @@ export const membersAmong = <Server extends Described<unknown>>(cluster: readonl
 export const namesOf = (servers: readonly Described<unknown>[]): string =>
   servers.map(({ node }) => node).join(' and ');
 
+const maxTablesShown = 3;
+
+/**
+ * A `Behavior.untestedData`. Undefined if there are no such tables.
+ *
+ * @param kind such as `unlogged tables, which a crash empties`
+ */
+export function untestedTables(kind: string, names: readonly string[]): string | undefined {
+  if (names.length === 0) return undefined;
+  const more = names.length > maxTablesShown ? ` and ${names.length - maxTablesShown} more` : '';
+  return `${kind}, were not tested (${names.slice(0, maxTablesShown).join(', ')}${more})`;
+}
+
 /** Undefined if there is exactly one. */
 export function gapOfLeaders(leaders: readonly Described<unknown>[], name: string): string | undefined {
   if (leaders.length === 0) return `no member is the ${name}`;

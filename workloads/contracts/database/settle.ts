@@ -1,5 +1,6 @@
 /** Waits until a database without faults serves and has one leader, and then reads all that it has. */
 
+import { caveatNote } from '#harness/core/faults/caveats';
 import { formatDuration } from '#harness/core/measure/format';
 import { commonestError } from '#harness/core/measure/serving';
 import { milliseconds, seconds } from '#harness/core/model/define';
@@ -21,6 +22,7 @@ const retryPause = milliseconds(500);
 
 /** Waits until the cluster is as it was when it was examined, and sees each operation succeed. */
 export async function begin(controls: StepControls, database: Database, clients: Clients): Promise<void> {
+  if (database.untestedData !== undefined) controls.note(caveatNote, database.untestedData);
   await awaitFormed(controls, clients);
   const insist = insistingFor(controls, database);
   for (const member of database.members) await clients.askRole(member);

@@ -6,9 +6,10 @@ import {
   type Description,
   type Endpoint,
   LoginRefused,
+  ownName,
 } from '#harness/databases/family';
 import { gapOfCount, gapOfLeaders, using } from '../../parts/family.ts';
-import { type Database, groupOf, isPrimary, open, sourceOf, valuesOf } from './session.ts';
+import { type Database, groupOf, ifAnswered, isPrimary, open, sourceOf, valuesOf } from './session.ts';
 
 export interface Facts {
   /** Its variables and its status, by names in lower case. */
@@ -18,7 +19,11 @@ export interface Facts {
   readonly isAttached: boolean;
   /** The members of its cluster, as it knows them. 0 with replicas. */
   readonly size: number;
+  /** The application's tables whose engine has no transactions, such as MyISAM and MEMORY. */
+  readonly fragileTables: readonly string[];
 }
+
+type Peers = Pick<Facts, 'replication' | 'isAttached' | 'size'> & { readonly clusterKeys: string[] };
 
 export const describe = (endpoint: Endpoint): Promise<Description<Facts>> =>
   using(open(endpoint).catch(refuse), ({ close }) => close(), describeServer);
@@ -48,14 +53,20 @@ async function describeServer(database: Database): Promise<Description<Facts>> {
     id: `${hostname} ${port}`,
     clusterKeys,
     takesWrites: await isPrimary(database),
-    facts: { values, ...facts },
+    facts: { values, ...facts, fragileTables: await fragileTablesOf(database) },
   };
 }
 
-async function peersOf(
-  database: Database,
-  values: Facts['values'],
-): Promise<Omit<Facts, 'values'> & { clusterKeys: string[] }> {
+/** The table of the tests is left out, because they do test it. A compatible server may lack these views. */
+async function fragileTablesOf({ query }: Database): Promise<string[]> {
+  const rows = await query(`select table_name as name from information_schema.tables
+    where table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema') and table_name <> '${ownName}'
+      and engine in (select engine from information_schema.engines where transactions = 'NO')
+    order by table_name`).catch(ifAnswered);
+  return rows.flatMap(({ name }) => name ?? []);
+}
+
+async function peersOf(database: Database, values: Facts['values']): Promise<Peers> {
   if (values.wsrep_on === 'ON' && Number(values.wsrep_cluster_size) > 0) {
     return {
       replication: 'galera',

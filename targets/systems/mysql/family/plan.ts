@@ -1,7 +1,14 @@
 /** How a deployment of MySQL or MariaDB behaves, and which settings govern that. */
 import { seconds } from '#harness/core/model/define';
 import type { Instance, Plan, Remedy } from '#harness/databases/family';
-import { adviceOnTimeout, remedyIf, tooFewVoters, votingAmong, withReplicas } from '../../parts/family.ts';
+import {
+  adviceOnTimeout,
+  remedyIf,
+  tooFewVoters,
+  untestedTables,
+  votingAmong,
+  withReplicas,
+} from '../../parts/family.ts';
 import { adviceOnReplicas, adviceOnSync } from '../advice.ts';
 import { type Facts, semiSyncName } from './describe.ts';
 
@@ -18,6 +25,7 @@ export function plan(members: readonly Server[]): Plan {
     ...replication,
     hasCopies: members.length > 1,
     writing: 'one row in each transaction',
+    untestedData: untestedTables('tables without transactions, which a crash may damage', primary.facts.fragileTables),
     advice: { ...advice, crash, power: hasReplicas ? [...power, ...binaryLog] : power },
   };
 }

@@ -27,10 +27,12 @@ export async function valuesOf({ query }: Database, what: string): Promise<Reado
   return Object.fromEntries(rows.map(({ Variable_name: name, Value: value }) => [name?.toLowerCase(), value ?? '']));
 }
 
+/** A query that the server refuses has no rows. A lost connection stays an error. */
+export const ifAnswered = (error: unknown): readonly Row[] | Promise<never> =>
+  Object(error).fatal ? Promise.reject(error) : [];
+
 /** Undefined if the server follows no other, or if the login may not ask. Servers have one spelling or the other. */
 export async function sourceOf({ query }: Database): Promise<Row | undefined> {
-  const ifAnswered = (error: unknown): readonly Row[] | Promise<never> =>
-    Object(error).fatal ? Promise.reject(error) : [];
   const rows = await query('show replica status').catch(() => query('show slave status').catch(ifAnswered));
   const spelled = (name: string): string => name.replace('Master', 'Source').replace('Slave', 'Replica');
   const own = rows.find(({ Channel_Name: channel }) => !channel?.startsWith('group_replication'));
@@ -41,7 +43,7 @@ export async function sourceOf({ query }: Database): Promise<Row | undefined> {
 export const groupOf = ({ query }: Database): Promise<readonly Row[]> =>
   query(
     'select member_id = @@server_uuid as isOwn, member_state as state, member_role as role from performance_schema.replication_group_members',
-  ).catch((error: unknown) => (Object(error).fatal ? Promise.reject(error) : []));
+  ).catch(ifAnswered);
 
 export async function isPrimary(database: Database): Promise<boolean> {
   const own = (await groupOf(database)).find(({ isOwn }) => isOwn === '1' || isOwn === null);

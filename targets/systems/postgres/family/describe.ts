@@ -17,11 +17,23 @@ export interface Facts {
   readonly settings: Readonly<Record<string, string>>;
   /** Whether a standby gets the log of its primary. */
   readonly isReceiving?: boolean;
+  /** The values of `synchronous_commit` that logins have for themselves in this database, by role. */
+  readonly ownLevels?: Readonly<Record<string, string>>;
+  readonly unloggedTables?: readonly string[];
   /** Those of the members, as Patroni has them in its store. */
   readonly roles?: readonly string[];
 }
 
 const askedSettings = ['server_version', 'fsync', 'synchronous_commit', 'synchronous_standby_names'];
+
+/** A role's value for one database goes before its value for all. */
+const ownLevelsAsJson = `(select json_object_agg(rolname, split_part(setting, '=', 2) order by setdatabase)::text
+  from pg_db_role_setting join pg_roles on pg_roles.oid = setrole, unnest(setconfig) as setting
+  where rolcanlogin and setting like 'synchronous_commit=%'
+    and setdatabase in (0, (select oid from pg_database where datname = current_database())))`;
+
+const unloggedTablesAsJson = `(select json_agg(relname order by relname)::text
+  from pg_class where relkind = 'r' and relpersistence = 'u')`;
 
 export const describe = (endpoint: Endpoint): Promise<Description<Facts>> =>
   endpoint.protocol === 'patroni'
@@ -51,7 +63,12 @@ async function describeServer(client: Client, { port }: Endpoint): Promise<Descr
     id: (await ifKnown('pg_postmaster_start_time()::text')) ?? `port ${port}`,
     clusterKeys: cluster === undefined ? [] : [cluster],
     takesWrites: (await evaluate('pg_is_in_recovery()')) === 'false',
-    facts: { settings, isReceiving: (await ifKnown('exists (select from pg_stat_wal_receiver)')) === 'true' },
+    facts: {
+      settings,
+      isReceiving: (await ifKnown('exists (select from pg_stat_wal_receiver)')) === 'true',
+      ownLevels: JSON.parse((await ifKnown(ownLevelsAsJson)) ?? 'null') ?? {},
+      unloggedTables: JSON.parse((await ifKnown(unloggedTablesAsJson)) ?? 'null') ?? [],
+    },
   };
 }
 

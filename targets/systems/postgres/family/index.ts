@@ -3,6 +3,7 @@ import type { Family } from '#harness/databases/family';
 import { askHttp, greet } from '#harness/databases/wire';
 import { oneOf } from '../../parts/family.ts';
 import { driver } from '../connection.ts';
+import { levels } from './commits.ts';
 import { describe, type Facts, findGap } from './describe.ts';
 import { plan } from './plan.ts';
 import { connect } from './session.ts';
@@ -27,7 +28,7 @@ export const postgres: Family<Facts> = {
   drivers: [driver],
   usualUsers: ['postgres'],
   hasDatabases: true,
-  writeOptions: { synchronous_commit: oneOf('off', 'local', 'remote_write', 'on', 'remote_apply') },
+  writeOptions: { synchronous_commit: oneOf(...levels) },
   dataSetting: 'PGDATA',
   describe,
   findGap,

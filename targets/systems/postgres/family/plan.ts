@@ -1,17 +1,29 @@
 /** How a deployment of PostgreSQL behaves, and which settings govern that. */
 import { seconds } from '#harness/core/model/define';
 import type { Instance, Plan, Remedy, Writes } from '#harness/databases/family';
-import { membersAmong, priceOfHaste, priceOfReplica, remedyIf, withReplicas } from '../../parts/family.ts';
+import {
+  membersAmong,
+  priceOfHaste,
+  priceOfReplica,
+  remedyIf,
+  untestedTables,
+  withReplicas,
+} from '../../parts/family.ts';
 import { adviceOnCommits, adviceOnStandbys, adviceOnSync } from '../advice.ts';
+import { weakerRole } from './commits.ts';
 import { type Facts, isOn } from './describe.ts';
 
 type Settings = Facts['settings'];
 
 export function plan(cluster: readonly Instance<Facts>[], writes: Writes): Plan {
   const members = membersAmong(cluster);
-  const { settings } = (members.find(({ takesWrites }) => takesWrites) as Instance<Facts>).facts;
+  const primary = members.find(({ takesWrites }) => takesWrites) as Instance<Facts>;
+  const { settings, ownLevels = {}, unloggedTables = [] } = primary.facts;
   const patroni = cluster.find(({ kind }) => kind === 'status');
-  const level = writes.synchronous_commit ?? settings.synchronous_commit ?? 'on';
+  const usual = settings.synchronous_commit ?? 'on';
+  const weaker = writes.synchronous_commit === undefined ? weakerRole(ownLevels, usual) : undefined;
+  const level = writes.synchronous_commit ?? weaker?.level ?? usual;
+  const asRole = weaker === undefined ? '' : `, as the role ${weaker.role} does`;
   const ofCommits = adviceOnCommits(level, writes.synchronous_commit !== undefined);
   const skipsSyncs = members.some(({ facts }) => facts.settings.fsync === 'off');
   const { advice, ...failover } = patroni
@@ -23,7 +35,9 @@ export function plan(cluster: readonly Instance<Facts>[], writes: Writes): Plan 
     writesAnywhere: false,
     quorum: 1,
     hasCopies: members.length > 1,
-    writing: `one row in each transaction, with \`synchronous_commit=${level}\``,
+    writing: `one row in each transaction, with \`synchronous_commit=${level}\`${asRole}`,
+    ...(weaker !== undefined && { writes: { synchronous_commit: level } }),
+    untestedData: untestedTables('unlogged tables, which a crash empties', unloggedTables),
     advice: {
       ...advice,
       crash: ofCommits.crash,
