@@ -1,14 +1,16 @@
 /** GitHub Actions output: an annotation per failure and a Markdown job summary. Only failures are described in full. */
 
+import { listCaveats, mergeCaveats } from '../harness/core/faults/caveats.ts';
 import { counted } from '../harness/core/measure/format.ts';
+import { leftOutBy } from '../harness/core/test/concerns.ts';
 import { seedText } from '../harness/core/util/random.ts';
-import type { SuiteResult } from '../targets/catalogue/results.ts';
+import type { Finding, SuiteResult } from '../targets/catalogue/results.ts';
 import { adviceItems } from './costs/advice.ts';
 import { costHeads, costLegend, costRows, costsOfServices, type ServiceCosts } from './costs/table.ts';
 import { cellText } from './costs/terminal.ts';
 import { type Entry, entriesOf, entryTitle } from './entries.ts';
 import { exemptionLines } from './exemptions.ts';
-import { displayStatus, totalsOf } from './model.ts';
+import { displayStatus, testSentence, totalsOf } from './model.ts';
 import {
   changeRows,
   changesHeading,
@@ -76,7 +78,8 @@ export function markdownSummary(suite: SuiteResult, workspace?: string): string 
     const until = finding.accepted === undefined ? '' : `, accepted until ${finding.accepted.until}`;
     const reason = finding.skipped === undefined ? '' : `: ${escaped(finding.skipped)}`;
     const time = durationText(finding.milliseconds * 1e6);
-    return `| ${statusGlyph(status)} ${statusLabel(status)}${until}${reason} | ${escaped(finding.pattern.id)} | ${escaped(finding.pattern.title)} | ${time} |`;
+    const sentence = withCode(passOf(finding));
+    return `| ${statusGlyph(status)} ${statusLabel(status)}${until}${reason} | ${escaped(finding.pattern.id)} | ${escaped(finding.pattern.title)} | ${time} | ${sentence} |`;
   });
   return withinLimit([
     `## pitchpole: ${outcomesText(statuses) || 'nothing was run'}${partial === undefined ? '' : ` (partial: ${partial})`}`,
@@ -84,6 +87,7 @@ export function markdownSummary(suite: SuiteResult, workspace?: string): string 
     ...[...(suite.missing ?? []), ...untestedServices(suite.findings), ...linesBesideKnown(suite.findings)].map(
       (sentence) => `**${escaped(sentence)}**`,
     ),
+    ...suite.findings.flatMap(partialLines).map(withCode),
     ...exemptionLines(suite.findings).map((line) => escaped(line)),
     ...(suite.interrupted ? ['Interrupted. These are the results so far.'] : []),
     ...(suite.warnings ?? []).map((warning) => `**Warning:** ${escaped(warning)}`),
@@ -98,9 +102,19 @@ export function markdownSummary(suite: SuiteResult, workspace?: string): string 
     ...suite.findings
       .filter((finding) => pointSummary(finding).length > 0)
       .map((finding) => `**${escaped(finding.pattern.id)}**: ${pointSummary(finding).map(escaped).join('\n- ')}`),
-    `<details><summary>${counted(rows.length, 'pattern')}</summary>\n\n| result | pattern | title | duration |\n| --- | --- | --- | --- |\n${rows.join('\n')}\n\n</details>`,
+    `<details><summary>${counted(rows.length, 'pattern')}</summary>\n\n| result | pattern | title | duration | what happened |\n| --- | --- | --- | --- | --- |\n${rows.join('\n')}\n\n</details>`,
     '',
   ]).join('\n\n');
+}
+
+/** It has the limits that a loss or an outage was held against. Empty for a pattern with several tests. */
+function passOf({ outcome, tests: [only, second] }: Finding): string {
+  return outcome === 'PASS' && only !== undefined && second === undefined ? testSentence(only) : '';
+}
+
+function partialLines({ outcome, pattern, tests }: Finding): string[] {
+  const reasons = outcome === 'PASS' ? mergeCaveats(tests.flatMap(leftOutBy)) : [];
+  return reasons.length === 0 ? [] : [`partial: ${pattern.id}: ${listCaveats(reasons)}`];
 }
 
 /** GitHub drops a step's whole summary above 1 MiB. This leaves room for what else the step adds. */
@@ -143,7 +157,7 @@ const costBlocks = ({ target, world, costs }: ServiceCosts): string[] => [
   escaped(costLegend(world)),
   ...adviceItems(costs).flatMap(({ heading, paragraphs }) => [
     `**${escaped(heading)}**`,
-    paragraphs.map((text) => `- ${escaped(text)}`).join('\n'),
+    paragraphs.map((text) => `- ${withCode(text)}`).join('\n'),
   ]),
 ];
 
@@ -156,3 +170,6 @@ function table(heads: readonly string[], rows: readonly (readonly string[])[]): 
 /** Escapes Markdown and HTML in text from the system under test. */
 const escaped = (text: string): string =>
   text.replace(/[\\`*_{}[\]()#+!|<>&~]/g, (character) => `&#${character.charCodeAt(0)};`).replaceAll('\n', ' ');
+
+/** The same, but what stands between backticks is shown as code. */
+const withCode = (text: string): string => escaped(text).replace(/&#96;(.+?)&#96;/g, '<code>$1</code>');

@@ -90,3 +90,8 @@ test.each([
   const tests = own.tests.map((result) => ({ ...result, test: { ...result.test, name } }));
   expect(nightOf(fixtureSuite([{ ...own, tests }])).tests).toMatchObject([{ passed }]);
 });
+
+test('the summary says why a pass is partial, and shows no markup of the system', () => {
+  const suite = fixtureSuite([asOwnTest(finding, { otherCaveats: ['`<b>` was not tested'] })]);
+  expect(markdownSummary(suite)).toContain(`partial: ${finding.pattern.id}: <code>&#60;b&#62;</code> was not tested`);
+});

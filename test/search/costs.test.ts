@@ -32,6 +32,7 @@ it('a pass says for how long a service was down after its fault had ended, in ea
 
   expect(costLines(suite.findings, false).join('\n')).toMatch(/node is killed +6 +0 +0 .* [23][.\d]* s \+\d+ ms/);
   expect(markdownSummary(suite)).toMatch(/\| node is killed \| 6 \| 0 \| 0 \|/);
+  expect(markdownSummary(suite)).toMatch(/\| db\/generated \|.*\| 0 of 6 trials failed/);
   const page = renderFinding(finding, suite, false, store.folder);
   expect(page).toMatch(/What was promised.*survives: &quot;kill&quot;.*What each fault cost.*Times are simulated/s);
   expect(page).toContain(`href="./${file}"`);

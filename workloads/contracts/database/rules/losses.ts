@@ -1,6 +1,6 @@
 /** No acknowledged write is lost, or only as many as the team accepts. */
 
-import { maxBy } from 'es-toolkit';
+import { maxBy, sumBy } from 'es-toolkit';
 import { episodeAt, episodesOf } from '#harness/core/measure/episodes';
 import { counted, formatCount, formatDuration } from '#harness/core/measure/format';
 import { seconds } from '#harness/core/model/define';
@@ -35,7 +35,10 @@ export const lostWrites = (database: Database): Checker => ({
     ]);
     const ofWorst = details(spanOf(worst, history));
     if (anomalies[0] !== undefined) return invalid(name, anomalies, anomalies[0].because, ofWorst);
-    return measured(valid(name, `${describe(worst, history, database)}.`, ofWorst));
+    const total = sumBy(losses, ({ writes }) => writes.length);
+    const summary = describe(worst, history, database);
+    const others = `${formatCount(total)} writes were lost in ${losses.length} losses. In the longest, `;
+    return measured(valid(name, `${losses.length > 1 ? others : ''}${summary}.`, ofWorst));
   },
   misses: (history) => ({
     lost: lossesIn(history).flatMap(({ read, writes }) => writes.map((write) => ({ write, read }))),

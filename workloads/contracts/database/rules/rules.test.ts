@@ -95,3 +95,12 @@ test.each([
   const operations = [...served.map(add), ...failed, read(served)];
   expect(anomaliesIn(operations, { maxDowntime: seconds(5) }, { events, faults })).toEqual(expected);
 });
+
+test('an accepted loss is counted with the others of its run', () => {
+  const later = ok('read', null, [1], 200_000, 200_005);
+  const events = [audit, note('n1', 'audit', { from: seconds(200) }, 200_010)];
+  const history = historyOf({ operations: [add(1), add(2), add(3), add(4), read([1, 2]), later], events });
+  expect(lostWrites({ ...layout, maxLoss: 'any' }).check(history).summary).toMatch(
+    /^3 writes were lost in 2 losses\. In the longest, 2 of 4 /,
+  );
+});

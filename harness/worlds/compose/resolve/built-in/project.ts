@@ -48,7 +48,7 @@ export function resolveBuiltIn(request: Request): Resolution {
     throw new HarnessError({
       code: 'bad-usage',
       message: `The built-in Compose reader cannot resolve \`${files[0]}\`: ${[...at.problems].join('; ')}.`,
-      hint: `If the file is valid, it needs Docker Compose. ${INSTALL_COMPOSE}`,
+      hint: `Supply what is missing, or correct the file. If nothing is wrong with it, it needs Docker Compose. ${INSTALL_COMPOSE}`,
     });
   }
   const project = print(schema, { name, services, ...usedResources(declared, services, name) }) as Mapping;
