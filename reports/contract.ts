@@ -65,7 +65,9 @@ function linesOf({ rows, leftOut }: Waterfall): string[] {
   const lines: string[] = [];
   for (const [position, { kind, depth, text, result, bars, isWrong }] of rows.entries()) {
     const start = timestampText(bars[0]?.from ?? 0).padStart(timeWidth);
-    const end = result === '' ? `until ${timestampText(bars.at(-1)?.to ?? 0)}` : result;
+    // A node's role is known only from samples, and a paused node gives none.
+    const until = kind === 'node' ? 'until at least' : 'until';
+    const end = result === '' ? `${until} ${timestampText(bars.at(-1)?.to ?? 0)}` : result;
     const isOnlyRequest = depth === 1 && rows[position - 1]?.depth === 0 && (rows[position + 1]?.depth ?? 0) === 0;
     const before = isOnlyRequest ? `${lines.pop()}  ↳ ` : `${isWrong ? '✕' : ' '}${start}  ${'  '.repeat(depth)}`;
     lines.push(`${before}${kind === 'fault' ? 'fault: ' : ''}${text}  ${end}`);

@@ -22,13 +22,15 @@ type Observed = Unpromised & Pick<ScenarioRun, 'scenario'>;
 export function unpromisedOf(findings: readonly Finding[]): Proposal[] {
   const contracts = groupsOf(findings, ({ target, pattern }) => `${target} ${pattern.contract?.mechanism}`);
   return contracts.flatMap((own) => {
-    const [{ target, pattern }] = own;
+    const [{ target, pattern, world }] = own;
     const tests = own.flatMap((finding) => finding.tests);
     const promises = proposedIn(
       tests.map(({ test, shown }) => ({ scenario: test.name, verdicts: shown?.verdicts ?? [] })),
     );
     const broken = promises.filter(({ isKept }) => !isKept);
     const owner = `${target} (${pattern.contract?.mechanism})`;
+    const hasLimit = promises.some(({ isKept, atMost }) => isKept && atMost !== undefined);
+    const slower = world === 'sim' && hasLimit ? ' Times are simulated, and containers may need longer.' : '';
     return [
       ...proposal(
         `${owner} would fail with these promises, which most libraries make. Each may be a bug. To have it checked, add the line:`,
@@ -39,7 +41,7 @@ export function unpromisedOf(findings: readonly Finding[]): Proposal[] {
         broken.filter(({ isUsual }) => !isUsual),
       ),
       ...proposal(
-        `${owner} kept these promises in this run, without making them. To have them checked, add the lines:`,
+        `${owner} kept these promises in this run, without making them.${slower} To have them checked, add the lines:`,
         promises.filter(({ isKept }) => isKept),
       ),
       ...untried(owner, own, promises),

@@ -84,6 +84,7 @@ test('the failure is shrunk to a few steps', () => {
 test('every report has its steps, the states of the nodes, and their masked logs', () => {
   const page = read('found/kv-generated.html');
   expect(page).toMatch(/Stale read.*data-id="step1".*The nodes at.*role.*Log of n1.*started with/s);
+  expect(found.text).toMatch(/leader, term \d+ +until at least/);
   const files = ['junit.xml', 'summary.md'].map((name) => read(`found/${name}`));
   for (const text of [found.text, ...files]) {
     expect(text).toMatch(

@@ -18,7 +18,8 @@ const usual: Promises = { algorithm: 'fixed-window', limit: 1, per: 1e9, scope: 
 
 function printed(...verdicts: Verdict[]): string {
   const tests = verdicts.map((verdict) => ({ test: { name: 'burst' }, shown: { verdicts: [verdict] } }));
-  const finding = { target: 'api', pattern: { contract: { mechanism: 'rate-limit' } }, tests } as unknown as Finding;
+  const pattern = { contract: { mechanism: 'rate-limit' } };
+  const finding = { target: 'api', world: 'sim', pattern, tests } as unknown as Finding;
   return unpromisedOf([finding])
     .flatMap(({ title, lines }) => [title, ...lines])
     .join('\n');
@@ -75,6 +76,11 @@ test('does not propose a measurement that only reflects the load', () => {
 test('proposes a time above the worst measurement, if the contract takes it', () => {
   expect(printed(measuring('tick', 100), measuring('tick', 610))).toContain("tick: '1000ms', // it took 610 ms");
   expect(printed(measuring('tolerance', 100), measuring('unknown', 100))).toBe('');
+});
+
+test('says that a proposed time is from the simulator', () => {
+  expect(printed(measuring('tick', 100))).toContain('Times are simulated');
+  expect(printed(admitting(1))).not.toContain('Times are simulated');
 });
 
 test('calls nothing kept if a scenario gave up, or measured more', () => {
