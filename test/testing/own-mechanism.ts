@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { stepsOf } from './page.ts';
 
 const withPackageImports = (source: string): string =>
-  source.replaceAll(/'#.*\/(define|types)'/g, "'pitchpole'").replaceAll(/'(#|\.\.\/).*'/g, "'pitchpole/sim'");
+  source.replaceAll(/'[#.].*\/(define\.ts|types)'/g, "'pitchpole'").replaceAll(/'(#|\.\.\/).*'/g, "'pitchpole/sim'");
 
 export function writeOwnMechanism(folder: string): void {
   mkdirSync(join(folder, 'cell'));
