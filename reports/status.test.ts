@@ -132,7 +132,7 @@ describe("a user's own system", () => {
 });
 
 it('keeps the job summary within the limit of GitHub, and says that it is cut', () => {
-  const findings = Array.from({ length: 3000 }, () => ({ ...fixtureFinding(), skipped: 'x'.repeat(400) }));
+  const findings = Array(3000).fill({ ...fixtureFinding(), skipped: 'x'.repeat(400) });
   const summary = markdownSummary(fixtureSuite(findings));
   expect(Buffer.byteLength(summary)).toBeLessThan(2 ** 20);
   expect(summary).toMatch(/^## pitchpole.*does not fit into a job summary/s);

@@ -46,7 +46,7 @@ function pitchpole(line: string): { readonly status: number | null; readonly tex
 }
 
 test('a fresh cluster shows the loss that a known outage would hide', () => {
-  const { status, text } = pitchpole('run db/generated -w sim --seed 1 --seeds 1 --duration 15s');
+  const { status, text } = pitchpole('run db/generated -w sim --seed 1 --seeds 1 --duration 15s --shrink-for 0');
   expect([status, text]).toEqual([1, expect.stringMatching(/lost-write.* on 1 of 2 runs/)]);
   const replayed = pitchpole(/npx pitchpole (replay .*)/.exec(text)?.[1] ?? '');
   expect(replayed).toEqual({ status: 1, text: expect.stringContaining('Lost write') });

@@ -30,7 +30,9 @@ async function search(openingBalance: number, duration: number) {
   return { problems: problemsOf(run), paidBy, history: JSON.stringify(run.history) };
 }
 
-it('spends the opening balances without a false alarm, and then says that it ended early', async () => {
+it('spends the opening balances without a false alarm, and then says that it ended early', {
+  tags: 'release',
+}, async () => {
   const { problems, paidBy, history } = await search(10_000, 1200);
   expect(problems).toEqual([]);
   for (const account of ['a0', 'a19']) {

@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { run } from '../testing/program.ts';
+import { sampleOf } from '../testing/sample.ts';
 import { folderOf, runStack, safe, stacks } from './stacks.ts';
 
 test('Redis loses writes in a restart, and the result names the setting but not the password', async () => {
@@ -28,10 +29,12 @@ test('a cluster of etcd loses the data that is beside its volumes', async () => 
   expect(settings['etcd/recreate']).toContain('data-dir');
 });
 
-test.each([
-  ['a private address', '^(10|172|192.168)[.]', {}],
-  ['the fixed address that the file refers to', '172.29.8.200', { ipv4_address: '172.29.8.200' }],
-])('a server gets %s, as with Compose', async (_, address, network) => {
+test.each(
+  sampleOf([
+    ['a private address', '^(10|172|192.168)[.]', {}],
+    ['the fixed address that the file refers to', '172.29.8.200', { ipv4_address: '172.29.8.200' }],
+  ]),
+)('a server gets %s, as with Compose', async (_, address, network) => {
   const folder = await folderOf('redis');
   const command = `sh -c 'hostname -i | grep -E "${address}" && exec redis-server --protected-mode no'`;
   const cache = { command, networks: { default: network } };

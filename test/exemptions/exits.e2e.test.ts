@@ -1,6 +1,7 @@
 /** Known crashes, and the uncaught errors of a driver, as the command reports them. */
 import { expect, it } from 'vitest';
 import { identityOfCrash, signatureOf } from '../../harness/core/exemptions/fatal-exits.ts';
+import { sampleOf } from '../testing/sample.ts';
 import { runOn } from './project.fixture.ts';
 
 const idOf = (text: string): string => identityOfCrash(signatureOf({ name: `panic: ${text}` })).id;
@@ -11,11 +12,16 @@ const flaws = [
 const entry = { pattern: 'db/stop', until: '2999-01-01', because: 'ticket 7' };
 const [a, b] = [idOf('bug A'), idOf('bug B')];
 
-it.each([
-  ['the anomaly', [{ anomaly: 'node-crashed' }, {}], 1, [`finding: '${a}'`, `finding ${b}`]],
-  ['one crash', [{ finding: a }], 1, [`accepted ${a}: .*bug A`, `bug B[^]*finding ${b}`]],
-  ['both crashes', [{ finding: a }, { finding: b }], 0, [`accepted ${a}: .*bug A`, `accepted ${b}: .*bug B`]],
-])('a node has two crashes, and `knownFailures` names %s', async (_, entries, expected, lines) => {
+it.each(
+  sampleOf(
+    [
+      ['the anomaly', [{ anomaly: 'node-crashed' }, {}], 1, [`finding: '${a}'`, `finding ${b}`]],
+      ['one crash', [{ finding: a }], 1, [`accepted ${a}: .*bug A`, `bug B[^]*finding ${b}`]],
+      ['both crashes', [{ finding: a }, { finding: b }], 0, [`accepted ${a}: .*bug A`, `accepted ${b}: .*bug B`]],
+    ],
+    2,
+  ),
+)('a node has two crashes, and `knownFailures` names %s', async (_, entries, expected, lines) => {
   const knownFailures = entries.map((one) => ({ ...entry, ...one }));
   const { code, text } = await runOn({ flaws, knownFailures }, 'db/stop -w sim --seeds 1');
   expect(code, text).toBe(expected);

@@ -8,6 +8,7 @@ import { lacksLinux } from '#harness/worlds/sim/linux/testing/cases';
 import { onPath } from '#harness/worlds/sim/native/on-path';
 import { provideImages } from '../examples/images.ts';
 import { run } from '../testing/program.ts';
+import { sampleOf } from '../testing/sample.ts';
 
 const lacksGo = onPath('go').length === 0;
 if (lacksGo) console.log('skipped: failing machines (needs go)');
@@ -61,16 +62,19 @@ describe.skipIf(lacksGo || lacksLinux('failing machines'))('a failing machine', 
     return { code, out: out + err, read };
   }
 
-  test.each(['sim', 'docker'])('does not fail a correct store in %s, which notices each fault', async (world) => {
-    if (world === 'docker') await provideImages(['node:lts-slim']);
-    const { code, out, read } = await play(world, Object.values(faults));
-    expect(code, out).toBe(0);
-    const log = read('.log');
-    for (const line of ['no address of my own', 'no address of n1', 'no space left', 'has ended: signal: killed'])
-      expect(log).toContain(line);
-    expect(new Set(log.match(/n1 is at \S+/g)).size).toBe(2);
-    expect(read('.jsonl')).toMatch(/"nemesis":"pause-process".*"nemesis":"cpu"/s);
-  });
+  test.each(sampleOf(['sim', 'docker']))(
+    'does not fail a correct store in %s, which notices each fault',
+    async (world) => {
+      if (world === 'docker') await provideImages(['node:lts-slim']);
+      const { code, out, read } = await play(world, Object.values(faults));
+      expect(code, out).toBe(0);
+      const log = read('.log');
+      for (const line of ['no address of my own', 'no address of n1', 'no space left', 'has ended: signal: killed'])
+        expect(log).toContain(line);
+      expect(new Set(log.match(/n1 is at \S+/g)).size).toBe(2);
+      expect(read('.jsonl')).toMatch(/"nemesis":"pause-process".*"nemesis":"cpu"/s);
+    },
+  );
 
   test('fails a store whose data lies beside its volume', async () => {
     vi.stubEnv('FLAW', 'beside-volume');

@@ -58,7 +58,7 @@ describe.skipIf(lacksGo || lacksLinux('the operations of a search'))('a search o
     expect(out).toMatch(/Gap in a watch.*What the watch #\d+ at n1 received.*✕ {2}the deletion of k\d+: missing/s);
   });
 
-  test('finds a watch that stops after its first event', async () => {
+  test('finds a watch that stops after its first event', { tags: 'release' }, async () => {
     const { code, out, err } = await withFlaws({ old: 'one-event' }, ...round(1, 2));
     expect(code, out + err).toBe(1);
     expect(out).toMatch(/only\s+the\s+first\s+of\s+two\s+writes/);

@@ -6,7 +6,7 @@ import { mergeShards } from '../../controller/suite/merge.ts';
 import type { Target } from '../../harness/core/model/target.ts';
 import { readSuite } from '../../targets/catalogue/read-suite.ts';
 import type { SuiteResult } from '../../targets/catalogue/results.ts';
-import { sampled } from '../testing/sample.ts';
+import { sampled, sampleOf } from '../testing/sample.ts';
 import { cluster, type Flaw, hook, idOn, killOfAll, roundOf, searching, storeWith, suiteOf } from './store.fixture.ts';
 
 const seedsPerShard = 2;
@@ -69,7 +69,7 @@ async function searchOf(service: Target, of: number): Promise<SuiteResult> {
   return mergeShards(shards, { id: 'merged' });
 }
 
-it.each(Object.keys(plants) as (keyof typeof plants)[])(
+it.each(sampleOf(Object.keys(plants) as (keyof typeof plants)[], 3))(
   'one trial with a planted %s fails the merged search',
   async (kind) => {
     await fc.assert(

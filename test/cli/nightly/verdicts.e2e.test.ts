@@ -110,7 +110,7 @@ test('any shard keeps the log of a failed start, and the merged report points to
   expect(read(/Its log is \S+\/(logs\/\S+\.log)/.exec(out)?.[1] ?? '')).toContain('from the target');
 });
 
-test('a looser promise is no fix', async () => {
+test('a looser promise is no fix', { tags: 'release' }, async () => {
   writeFileSync(join(folder, 'loose.config.ts'), files['pitchpole.config.ts'].replace('attempts: 2', 'attempts: 3'));
   await runServices('eager', 'run --nights nights');
   const { code, out } = await runServices('eager', 'run --nights nights --config loose.config.ts');

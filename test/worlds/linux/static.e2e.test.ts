@@ -48,12 +48,12 @@ describe.skipIf(lacksLinux('a simulated static program'))('a static program', { 
     expect([code, out]).toEqual([2, expect.stringContaining('the simulator lacks the system call `inotify_init1`')]);
   });
 
-  test('is inconclusive if it does not start after a missing call', async () => {
+  test('is inconclusive if it does not start after a missing call', { tags: 'release' }, async () => {
     const { code, out } = await run(powerLoss, await createProject({ command: ['/app/cases', 'watch'] }));
     expect([code, out]).toEqual([2, expect.stringContaining('the simulator lacks the system call `inotify_init1`')]);
   });
 
-  test('passes only in part if no power loss could reach its files', async () => {
+  test('passes only in part if no power loss could reach its files', { tags: 'release' }, async () => {
     const { code, out } = await run([...powerLoss, '--fail-on', 'partial'], await storeThat('strays'));
     expect([code, out]).toEqual([2, expect.stringContaining('no node had a file in its `dataFolder`')]);
   });

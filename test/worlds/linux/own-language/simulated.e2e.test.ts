@@ -24,7 +24,7 @@ describe.skipIf(lacksGo || lacksLinux('a simulated client program'))('a client p
     expect([replayed.code, JSON.parse(replayed.out).differences]).toEqual([1, undefined]);
   });
 
-  test('serves a contract and says who leads, and its hang is an error', async () => {
+  test('serves a contract and says who leads, and its hang is an error', { tags: 'release' }, async () => {
     const folder = await createGoProject(image);
     const failed = await run([...generated, '--seeds', '1'], folder, env);
     expect([failed.code, failed.out]).toEqual([
