@@ -33,7 +33,7 @@ const routes = {
   async acquire(key) {
     while (leases.get(key) > performance.now()) await sleep(500);
     leases.set(key, performance.now() + (BUG === 'never-expires' ? 1e9 : 1000));
-    return { id: key, ttlMs: 1000 };
+    return { id: key };
   },
   tryAcquire(key, owner) {
     if (leases.get(key) > performance.now()) return false;
