@@ -109,6 +109,8 @@ export const rateLimiterFlexible = defineTarget({
           scenario: {
             ...checkedBy(eagerUser, staysBlocked('eager')),
             settings: { punishes: true, blockSeconds: 60 },
+            // A user who exceeds the limit only once is blocked to the end, so the others must stay far below it.
+            workloadOptions: { ...eagerUser.workloadOptions, users: 100 },
           },
           documentation: {
             isBroken: true,
