@@ -97,7 +97,7 @@ export const changeRows = ({ failures }: NightlyChanges): ChangeRow[] =>
 function remarkOf(failure: FailureChange): string {
   if (failure.change === 'not-retested' && failure.point !== undefined)
     return ' (its point has no verdict, or no longer exists)';
-  if (failure.change === 'not-retested') return ' (it has no verdict, or ran with other options)';
+  if (failure.change === 'not-retested') return ' (no verdict, other options, or another failure hides it)';
   if (isBack(failure)) return ' (back again)';
   if (hasStopped(failure)) return ' (too few runs to call it fixed)';
   const isAbsent = failure.change === 'intermittent' && failure.nights.at(-1) === 'passed';
