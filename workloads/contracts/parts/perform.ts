@@ -181,7 +181,7 @@ export const usableResults = (mayBeDamaged: (history: History) => boolean): Chec
       return unknown('results', 'the stubs got too many requests to record');
     const unusable = operations.filter(({ completion }) => completion.notes?.unusable);
     const [first] = unusable;
-    if (first === undefined) return abstained('results', 'it explains results of the wrong shape, and there was none');
+    if (first === undefined) return abstained('results', 'no result had a wrong shape to explain');
     const corrupt = mayBeDamaged(history) ? undefined : unusable.find(isCorruptRead);
     if (corrupt === undefined)
       return unknown(
