@@ -1,7 +1,7 @@
 /** The Raft example through the built command line, in the simulator. */
 
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { storeTemplates } from '../../cli/scaffold/stores.ts';
@@ -78,4 +78,23 @@ test('each skeleton type-checks against the package', async () => {
   const files = mechanisms.map((mechanism) => `${mechanism}/pitchpole.config.ts`);
   const flags = ['--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext'];
   expect(node('', join(root, 'node_modules/typescript/bin/tsc'), ...flags, ...files)).toEqual({ status: 0, text: '' });
+});
+
+test('a vote that is not saved is a split brain, although no node logs its election, and the last step ends the second leader', () => {
+  const folder = join(project(), 'forgetful');
+  cpSync(join(root, 'examples/raft'), folder, { recursive: true });
+  const server = readFileSync(join(folder, 'app/raft.mjs'), 'utf8')
+    .replace("process.env.FIXED === '1'", 'true')
+    .replace('save({ vote: from })', 'state.vote = from');
+  writeFileSync(join(folder, 'app/raft.mjs'), server);
+  const steps = [
+    { role: 'all', move: 'slow', byMs: 45 },
+    { trigger: 'acknowledgement', role: 'leader', move: 'leave', by: 'kill' },
+    { trigger: 'leader', role: 'cause', move: 'restart-without', by: 'kill' },
+    { trigger: 'acknowledgement', role: 'leader', move: 'restart', by: 'kill' },
+  ];
+  writeFileSync(join(folder, 'vote.steps.yaml'), JSON.stringify({ test: 'kv/generated', rounds: [{ steps }] }));
+  const { status, text } = node('forgetful', program, ...'run vote.steps.yaml -w sim --seed 1 --seeds 20'.split(' '));
+  expect(status, text).toBe(1);
+  expect(text).toMatch(/(\d+) of 20 trials failed: \1 with split-brain/);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { historyOf } from '#checkers/lib/history.fixture';
+import { historyOf, leads } from '#checkers/lib/history.fixture';
 import type { StepControls } from '#harness/core/model/steps';
 import { followLeaders } from './leaders.ts';
 
@@ -26,4 +26,16 @@ test('a new leader that a step has waited for is in the history, where a second 
 
 test('a term that lags behind is not', async () => {
   expect(await recordedFor(2)).toEqual([]);
+});
+
+test('a second claim to a term is returned once, and stands until its node shows another term', () => {
+  const observations = [leads('n1', 2, 0), leads('n1', 2, 1), leads('n2', 2, 2)];
+  const leaders = followLeaders({ soFar: () => historyOf({ observations }) } as unknown as StepControls);
+  expect(leaders.takeSecondClaim(['n1', 'n3'])).toBeUndefined();
+  const claim = leaders.takeSecondClaim(['n2']);
+  expect([claim?.since, claim?.stands()]).toEqual([leads('n2', 2, 2).at, true]);
+  observations.push(leads('n2', 2, 3));
+  expect(leaders.takeSecondClaim(['n2'])).toBeUndefined();
+  observations.push(leads('n2', 3, 4));
+  expect(claim?.stands()).toBe(false);
 });

@@ -5,6 +5,13 @@ import { milliseconds } from '#harness/core/model/define';
 import type { StepControls } from '#harness/core/model/steps';
 import type { History, Nanos, NodeId } from '#harness/core/model/types';
 
+/** A node's claim, in the history, to a term that another node had claimed before. */
+export interface SecondClaim {
+  readonly since: Nanos;
+  /** Whether the node still leads in that term. */
+  stands(): boolean;
+}
+
 export interface Leaders {
   /** The one of these nodes that is now seen to lead, unless a later term has had a leader. */
   among(nodes: readonly NodeId[]): NodeId | undefined;
@@ -14,6 +21,8 @@ export interface Leaders {
   suspect(node: NodeId): void;
   /** The times after `time` at which a new leader was first seen. */
   changesSince(time: Nanos): Nanos[];
+  /** A standing second claim of one of these nodes. Each is returned only once. */
+  takeSecondClaim(nodes: readonly NodeId[]): SecondClaim | undefined;
   /** Drops the claim of a node that has been crashed or paused. */
   forget(node: NodeId): void;
 }
@@ -26,6 +35,8 @@ const pollInterval = milliseconds(20);
 export function followLeaders({ cluster, soFar, now, sleep, observe }: StepControls): Leaders {
   /** The term of each node that claims to lead, with the newest claim last. */
   const claims = new Map<NodeId, number>();
+  const claimants = new Map<number, NodeId[]>();
+  const secondClaims = new Map<NodeId, SecondClaim>();
   const asking = new Set<NodeId>();
   let waiting: { readonly nodes: readonly NodeId[]; wake(): void } | undefined;
   let latestTerm: number | undefined;
@@ -42,9 +53,23 @@ export function followLeaders({ cluster, soFar, now, sleep, observe }: StepContr
     claims.set(node, term);
     latestTerm = Math.max(latestTerm ?? term, term);
   }
+  function addClaimant(node: NodeId, term: number, since: Nanos): void {
+    const earlier = claimants.get(term) ?? [];
+    if (earlier.includes(node)) return;
+    claimants.set(term, [...earlier, node]);
+    if (earlier.length === 0) return;
+    function stands(): boolean {
+      catchUp();
+      return claims.get(node) === term;
+    }
+    secondClaims.set(node, { since, stands });
+  }
   function catchUp(): void {
     const { observations } = soFar();
-    for (const { node, leads, at } of observations.slice(seen)) learn(node, leads, at);
+    for (const { node, leads, at } of observations.slice(seen)) {
+      learn(node, leads, at);
+      if (leads !== undefined && !leads.termless) addClaimant(node, leads.term, at);
+    }
     seen = observations.length;
   }
   function among(nodes: readonly NodeId[]): NodeId | undefined {
@@ -94,6 +119,12 @@ export function followLeaders({ cluster, soFar, now, sleep, observe }: StepContr
       catchUp();
       return changes.filter((at) => at > time);
     },
+    takeSecondClaim(nodes) {
+      catchUp();
+      const [node, claim] = [...secondClaims].find(([one, { stands }]) => nodes.includes(one) && stands()) ?? [];
+      if (node !== undefined) secondClaims.delete(node);
+      return claim;
+    },
     forget(node) {
       catchUp();
       claims.delete(node);
@@ -109,6 +140,7 @@ export function followPrimary({ within }: StepControls, primary: () => NodeId): 
     awaitAmong: (nodes, limit) => within(limit, () => among(nodes)),
     suspect() {},
     changesSince: () => [],
+    takeSecondClaim: () => undefined,
     forget() {},
   };
 }

@@ -33,21 +33,26 @@ export async function awaitTrigger(round: RoundState, trigger: Trigger, random: 
       const write = await awaitWriteAndAskAbsent(round);
       return write && { node: write.node, clause: `${write.node} acknowledges a write` };
     }
-    case 'leader': {
-      const { reactsWithin, replicas } = search.generation;
-      const election = Math.max(timeouts.leader * reactsWithin, replicas?.failsOverWithin ?? 0);
-      const node = await search.leaders.awaitAmong(
-        present,
-        present.length < quorumOf(search) ? reactsWithin : election,
-      );
-      return node === undefined ? undefined : { node, clause: `${node} leads` };
-    }
+    case 'leader':
+      return awaitLeader(search, present);
     case 'line':
       return awaitRareLine(search, present, random);
     case 'file':
     case 'message':
       return awaitActivity(round, trigger, random);
   }
+}
+
+async function awaitLeader(search: PlayState, nodes: readonly NodeId[]): Promise<Firing | undefined> {
+  const { leaders, cluster, generation } = search;
+  const { reactsWithin, replicas } = generation;
+  const election = Math.max(timeouts.leader * reactsWithin, replicas?.failsOverWithin ?? 0);
+  // A node may win without logging it, and by the next periodic sample it has told the others.
+  const stop = cluster.activities?.kinds.includes('message')
+    ? await cluster.activities.watch('message', ({ node }) => leaders.suspect(node))
+    : undefined;
+  const node = await leaders.awaitAmong(nodes, nodes.length < quorumOf(search) ? reactsWithin : election).finally(stop);
+  return node === undefined ? undefined : { node, clause: `${node} leads` };
 }
 
 async function awaitRareLine(search: PlayState, nodes: readonly NodeId[], random: Random): Promise<Firing | undefined> {

@@ -5,6 +5,7 @@ import type { Ending } from '#harness/core/search/round';
 import type { Random } from '#harness/core/util/random';
 import { readServingNodes } from '../reading.ts';
 import { type RoundState, removedNodes } from '../state.ts';
+import { testSecondLeader } from '../writes/await-write.ts';
 import { readWithoutEach } from './each-absent.ts';
 import { readEachLeader } from './each-leads.ts';
 import { readAndLoseEachLeader } from './each-leaves.ts';
@@ -21,6 +22,7 @@ export async function endRound(round: RoundState, ending: Ending, start: Nanos, 
   const readAt = search.now();
   const read = await readServingNodes(search, replicas, removedNodes(round));
   if (search.endedBecause !== undefined) return;
+  await testSecondLeader(round);
   const leader = search.leaders.among(replicas.nodes());
   const aftermath: Aftermath = { round, replicas, start, random, leader, firstRead: { at: readAt, nodes: read } };
   const [open] = round.removals;
