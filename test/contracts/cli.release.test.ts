@@ -91,7 +91,7 @@ test('a vote that is not saved is a split brain, although no node logs its elect
     { role: 'all', move: 'slow', byMs: 45 },
     { trigger: 'acknowledgement', role: 'leader', move: 'leave', by: 'kill' },
     { trigger: 'leader', role: 'cause', move: 'restart-without', by: 'kill' },
-    { trigger: 'acknowledgement', role: 'leader', move: 'restart', by: 'kill' },
+    { trigger: 'leader', role: 'leader', move: 'restart', by: 'kill' },
   ];
   writeFileSync(join(folder, 'vote.steps.yaml'), JSON.stringify({ test: 'kv/generated', rounds: [{ steps }] }));
   const { status, text } = node('forgetful', program, ...'run vote.steps.yaml -w sim --seed 1 --seeds 20'.split(' '));

@@ -3,8 +3,8 @@ import { historyOf, leads } from '#checkers/lib/history.fixture';
 import type { StepControls } from '#harness/core/model/steps';
 import { followLeaders } from './leaders.ts';
 
-/** n1 has led term 2. Returns what the history gains while a step waits for n2, which claims this term. */
-async function recordedFor(term: number): Promise<unknown[]> {
+/** n1 has led term 2. Returns what the history gains while steps wait for these nodes, which claim this term. */
+async function recordedFor(term: number, nodes = ['n2']): Promise<unknown[]> {
   const observations = [{ at: 0, node: 'n1', state: {}, metrics: {}, leads: { term: 2 } }];
   const recorded: unknown[] = [];
   const leaders = followLeaders({
@@ -14,9 +14,11 @@ async function recordedFor(term: number): Promise<unknown[]> {
     sleep: () => new Promise(() => {}),
     observe: (node: string, state: object) => recorded.push({ node, ...state }),
   } as unknown as StepControls);
-  const leader = leaders.awaitAmong(['n2'], 1);
-  leaders.suspect('n2');
-  expect(await leader).toBe('n2');
+  for (const node of nodes) {
+    const leader = leaders.awaitAmong([node], 1);
+    leaders.suspect(node);
+    expect(await leader).toBe(node);
+  }
   return recorded;
 }
 
@@ -26,6 +28,10 @@ test('a new leader that a step has waited for is in the history, where a second 
 
 test('a term that lags behind is not', async () => {
   expect(await recordedFor(2)).toEqual([]);
+});
+
+test('a second leader is, if the first showed that term at once', async () => {
+  expect(await recordedFor(3, ['n2', 'n3'])).toContainEqual({ node: 'n3', leads: { term: 3 } });
 });
 
 test('a second claim to a term is returned once, and stands until its node shows another term', () => {

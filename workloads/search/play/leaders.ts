@@ -7,6 +7,7 @@ import type { History, Nanos, NodeId } from '#harness/core/model/types';
 
 /** A node's claim, in the history, to a term that another node had claimed before. */
 export interface SecondClaim {
+  readonly node: NodeId;
   readonly since: Nanos;
   /** Whether the node still leads in that term. */
   stands(): boolean;
@@ -40,6 +41,8 @@ export function followLeaders({ cluster, soFar, now, sleep, observe }: StepContr
   const asking = new Set<NodeId>();
   let waiting: { readonly nodes: readonly NodeId[]; wake(): void } | undefined;
   let latestTerm: number | undefined;
+  /** The last term that its leader showed as soon as a step asked it. */
+  let promptTerm: number | undefined;
   let seen = 0;
   const changes: Nanos[] = [];
 
@@ -62,7 +65,7 @@ export function followLeaders({ cluster, soFar, now, sleep, observe }: StepContr
       catchUp();
       return claims.get(node) === term;
     }
-    secondClaims.set(node, { since, stands });
+    secondClaims.set(node, { node, since, stands });
   }
   function catchUp(): void {
     const { observations } = soFar();
@@ -81,11 +84,15 @@ export function followLeaders({ cluster, soFar, now, sleep, observe }: StepContr
 
   /**
    * The step may end a new leader before the next periodic sample, and a second leader of its term would then pass. The check of
-   * that believes a leader only after two samples. A known term is left out, because some status pages lag behind.
+   * that believes a leader only after two samples. A known term is left out, because some status pages lag behind, unless the page
+   * did not lag for the first leader of that term.
    */
   async function recordIfNew(node: NodeId, first: Inspection): Promise<void> {
     const { leads } = first;
-    if (leads === undefined || leads.termless || leads.term <= (latestTerm ?? 0)) return;
+    if (leads === undefined || leads.termless) return;
+    const isNew = leads.term > (latestTerm ?? 0);
+    if (!isNew && leads.term !== promptTerm) return;
+    promptTerm = leads.term;
     observe(node, first);
     const second = await inspect(node);
     if (second !== undefined) observe(node, second);
@@ -121,8 +128,8 @@ export function followLeaders({ cluster, soFar, now, sleep, observe }: StepContr
     },
     takeSecondClaim(nodes) {
       catchUp();
-      const [node, claim] = [...secondClaims].find(([one, { stands }]) => nodes.includes(one) && stands()) ?? [];
-      if (node !== undefined) secondClaims.delete(node);
+      const claim = [...secondClaims.values()].find(({ node, stands }) => nodes.includes(node) && stands());
+      if (claim !== undefined) secondClaims.delete(claim.node);
       return claim;
     },
     forget(node) {

@@ -11,6 +11,7 @@ import { Disruptions } from './disruptions.ts';
 import { endRound } from './endings/end-round.ts';
 import { startLoad } from './load.ts';
 import { nodesOfStep } from './roles.ts';
+import { testSecondLeader } from './second-leader.ts';
 import { type MoveContext, type PlayState, presentNodes, type RoundState } from './state.ts';
 import { awaitTrigger, type Firing } from './triggers.ts';
 import { awaitEvents } from './watch-checks.ts';
@@ -64,8 +65,10 @@ async function playStep(round: RoundState, step: RoundStep): Promise<boolean> {
   const firing = await awaitTrigger(round, trigger, random.split('trigger'));
   if (trigger.on !== 'time') search.tally.count('triggers', firing === undefined ? 'missed' : trigger.on);
   if (delayMs > 0) await search.sleep(milliseconds(delayMs));
+  const wasPutOff = await testSecondLeader(round);
   // A node that was leading already has not begun to lead, so the delay counts from the step before.
-  const event = trigger.on === 'leader' && firing?.node === formerLeader ? undefined : firing;
+  const wasLeading = trigger.on === 'leader' && firing?.node === formerLeader;
+  const event = wasPutOff || wasLeading ? undefined : firing;
   const opening = describeMoment(event, event === undefined ? search.now() - round.lastMoveAt : milliseconds(delayMs));
   const nodes = await nodesOfStep(round, step, firing?.node, random.split('role'));
   assert(new Set(nodes).size === nodes.length, 'a role names each node once');

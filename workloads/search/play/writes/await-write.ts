@@ -45,22 +45,9 @@ export async function awaitWriteAndAskAbsent(round: RoundState): Promise<Operati
   const { replicas } = search.generation;
   const write = await awaitWrite(round);
   if (write === undefined || !replicas?.electsLeader) return write;
-  await testSecondLeader(round);
   const running = runningAmong(disruptions.active);
   for (const node of replicas.readers.filter((reader) => running.includes(reader)))
     load.track(replicas.readNewest(node));
   if (search.generation.watches !== undefined) load.track(search.watchers.moveTo(search, running));
   return write;
-}
-
-/**
- * Gives a second leader of a term the chance to prove itself before the next move ends it. A status page may lag, so the check
- * believes only one that acknowledges a new write, and then claims the term for as long again.
- */
-export async function testSecondLeader(round: RoundState): Promise<void> {
-  const { leaders, now, within, generation } = round.search;
-  const claim = leaders.takeSecondClaim(presentNodes(round));
-  if (claim === undefined) return;
-  await awaitWrite(round);
-  await within(now() - claim.since + generation.reactsWithin, () => !claim.stands());
 }
