@@ -26,7 +26,7 @@ it.each([
     cluster: { nodes: ['n1'] },
     clientNodes: ['n1'],
     generation: { operate: async () => void calls.push('request'), verify: async () => calls.push('read') },
-    leaders: { among() {} },
+    leaders: { among() {}, takeSecondClaim() {} },
     tally: new Tally(),
     onceRemoved: new Set(),
     now: () => time,
