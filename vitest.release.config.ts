@@ -7,6 +7,8 @@ export default defineConfig({
   test: {
     ...containers.test,
     include: ['**/*.{release,soak}.test.ts'],
+    // The default reporter prints nothing until a file ends, and some take an hour.
+    reporters: ['verbose', './scripts/skipped-tests.ts'],
     isolate: true,
     testTimeout: 600_000,
     hookTimeout: 600_000,
