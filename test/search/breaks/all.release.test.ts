@@ -16,4 +16,13 @@ describe.skipIf(!canBuild)('a broken server', () => {
     const { code, out, err } = await project.search(one);
     expect(expectedCodes(one), `${out}${err}`).toContain(code);
   });
+
+  test.concurrent.for([1, 2, 3])(
+    'the loss of a primary that the upgrade has spared is no witness for the new release, on seed %i',
+    async (seed, { expect }) => {
+      const one = brokenCases().find((other) => titleOf(other) === 'replication: fenced is broken (upgrade)');
+      const { code, out } = await project.search(one, '1ms', seed);
+      expect([1, 2], out).toContain(code);
+    },
+  );
 });

@@ -1,6 +1,7 @@
 /** How the search puts the optional operations, promises and hooks of a primary and its replicas to the test. */
 
 import type { History, Nanos, NodeId, Operation } from '#harness/core/model/types';
+import { type ReleaseNote, releaseNote } from '#harness/core/search/round';
 import type { FaultChoice } from '../../search/faults.ts';
 import type { Generation } from '../../search/generation.ts';
 import { type Aim, type Means, type RestartOfEach, untested } from '../../search/witnesses/aims.ts';
@@ -115,7 +116,7 @@ const failovers = (set: ReplicaSet): Aim[] =>
   }));
 
 /** A failover in a turmoil is not timed, and so tests less. The primary may have been found before this part of the history. */
-function hasFailedOver({ soFar }: ReplicaSet, history: History, nemesis: string): boolean {
+function hasFailedOver({ soFar, promises }: ReplicaSet, history: History, nemesis: string): boolean {
   const whole = soFar();
   const claims = firstClaimsOf(whole);
   return faultsOfPrimaries(whole).some(
@@ -123,6 +124,14 @@ function hasFailedOver({ soFar }: ReplicaSet, history: History, nemesis: string)
       history.faults.some(({ id }) => id === fault.id) &&
       fault.nemesis === nemesis &&
       primaryAt(claims, fault.until) !== fault.primary &&
-      !isInTurmoil(whole, fault.from),
+      !isInTurmoil(whole, fault.from) &&
+      !(promises.rejoins && isLeftOutOfUpgrade(whole, fault.primary, fault.from)),
   );
+}
+
+/** An upgrade may spare the primary, which can rejoin and lead again. Its loss then says little about the new release. */
+function isLeftOutOfUpgrade({ events }: History, node: NodeId, at: Nanos): boolean {
+  const notes = events.filter((event) => event.name === releaseNote && event.at <= at);
+  const isNew = new Map(notes.map(({ data }) => data as ReleaseNote).map((note) => [note.node, note.isNew]));
+  return !isNew.get(node) && isNew.values().some(Boolean);
 }
