@@ -1,6 +1,6 @@
 /** The search finds each promise, operation and hook that a server breaks: always, only after a restart, or only after an upgrade. */
 import { beforeAll, describe, test, vi } from 'vitest';
-import { brokenCases, titleOf } from './cases.ts';
+import { brokenCases, type Case, titleOf } from './cases.ts';
 import { canBuild, createProject, expectedCodes, type Project } from './search.ts';
 
 vi.setConfig({ maxConcurrency: 2 });
@@ -21,7 +21,7 @@ describe.skipIf(!canBuild)('a broken server', () => {
     'the loss of a primary that the upgrade has spared is no witness for the new release, on seed %i',
     async (seed, { expect }) => {
       const one = brokenCases().find((other) => titleOf(other) === 'replication: fenced is broken (upgrade)');
-      const { code, out } = await project.search(one, '1ms', seed);
+      const { code, out } = await project.search(one as Case, '1ms', seed);
       expect([1, 2], out).toContain(code);
     },
   );
