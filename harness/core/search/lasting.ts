@@ -51,13 +51,21 @@ export function lastingEffects(history: History, until: Nanos, isTold: (at: Nano
   });
 }
 
+/** The last change of release of each node that has had one by that time. */
+export function releaseChangesAt({ events }: History, time: Nanos): Map<NodeId, ReleaseNote & { readonly at: Nanos }> {
+  const changes = events
+    .filter(({ kind, name, at }) => kind === 'note' && name === releaseNote && at <= time)
+    .map(({ data, at }) => ({ ...(data as ReleaseNote), at }));
+  return new Map(changes.map((change) => [change.node, change]));
+}
+
 /** Names the release of each node at a time. Empty if none has been upgraded. */
-export function releasesAt({ events, header }: History, time: Nanos): string[] {
-  const notes = events.filter(({ kind, name, at }) => kind === 'note' && name === releaseNote && at <= time);
+export function releasesAt(history: History, time: Nanos): string[] {
+  const changes = releaseChangesAt(history, time);
   const releaseOf = (node: NodeId): string => {
-    const last = notes.findLast(({ data }) => (data as ReleaseNote).node === node);
+    const last = changes.get(node);
     if (last === undefined) return `${node} old`;
-    return `${node} ${(last.data as ReleaseNote).isNew ? 'new' : 'old again'} since ${timeText(last.at)}`;
+    return `${node} ${last.isNew ? 'new' : 'old again'} since ${timeText(last.at)}`;
   };
-  return notes.length === 0 ? [] : [`Releases: ${header.nodes.map(releaseOf).join(', ')}.`];
+  return changes.size === 0 ? [] : [`Releases: ${history.header.nodes.map(releaseOf).join(', ')}.`];
 }

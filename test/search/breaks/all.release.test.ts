@@ -23,6 +23,7 @@ describe.skipIf(!canBuild)('a broken server', () => {
       const one = brokenCases().find((other) => titleOf(other) === 'replication: fenced is broken (upgrade)');
       const { code, out } = await project.search(one as Case, '1ms', seed);
       expect([1, 2], out).toContain(code);
+      expect(out).toContain(code === 1 ? 'two-primaries' : 'in the new release, `fenced` was not tested');
     },
   );
 });

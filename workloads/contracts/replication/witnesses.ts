@@ -1,12 +1,12 @@
 /** How the search puts the optional operations, promises and hooks of a primary and its replicas to the test. */
 
 import type { History, Nanos, NodeId, Operation } from '#harness/core/model/types';
-import { type ReleaseNote, releaseNote } from '#harness/core/search/round';
+import { releaseChangesAt } from '#harness/core/search/lasting';
 import type { FaultChoice } from '../../search/faults.ts';
 import type { Generation } from '../../search/generation.ts';
 import { type Aim, type Means, type RestartOfEach, untested } from '../../search/witnesses/aims.ts';
 import { hookSucceeded, operationCall, operationSucceeded } from '../../search/witnesses/calls.ts';
-import { injected } from '../parts/history.ts';
+import { type Injected, injected } from '../parts/history.ts';
 import { never } from '../parts/intervals.ts';
 import { faultsOfPrimaries, firstClaimsOf, primaryAt } from './rules/primaries.ts';
 import { isInTurmoil } from './rules/turmoil.ts';
@@ -34,7 +34,7 @@ export function promiseTestsOf(
   const needsRestart = promises.rejoins === true;
   const aims = [
     ...(promises.maxWritePause === undefined ? [] : [{ ...spareReplica(set, promises.maxWritePause), needsRestart }]),
-    ...(hasFault('restart') ? [restartOfPrimary] : []),
+    ...(hasFault('restart') ? [restartOfPrimary(set)] : []),
     ...[
       ...(hasFault('switchover') ? [{ ...hookSucceeded('switchover'), means: faultOf('switchover') }] : []),
       ...(hasFault('failover') ? failovers(set) : []),
@@ -93,12 +93,15 @@ const spareReplica = (set: ReplicaSet, longestPause: Nanos): Aim => ({
   lackIn: () => untested('maxWritePause', 'no spare node was away for that long while clients wrote'),
 });
 
-const restartOfPrimary: Aim = {
+const restartOfPrimary = (set: ReplicaSet): Aim => ({
   name: 'toleratesRestart',
   means: faultOf('restart'),
-  isSeenIn: (history) => faultsOfPrimaries(history).some(({ nemesis }) => nemesis === 'kill'),
-  lackIn: () => untested('toleratesRestart', 'no primary was killed'),
-};
+  isSeenIn: (history) =>
+    lossesIn(set, history).some(
+      ({ nemesis, nodes, wasReplaced }) => nemesis === 'kill' && nodes.length === 1 && !wasReplaced,
+    ),
+  lackIn: () => untested('toleratesRestart', 'no primary was killed alone and restarted before a failover'),
+});
 
 /** `maxLoss`, `failoverWithin`, `fenced`, `rejoins` and the hooks `promote` and `rejoin` are all about these two. */
 const failovers = (set: ReplicaSet): Aim[] =>
@@ -115,23 +118,29 @@ const failovers = (set: ReplicaSet): Aim[] =>
         : untested(set.promises.fenced ? 'fenced' : 'maxLoss', 'no replica took over from a primary that was cut off'),
   }));
 
-/** A failover in a turmoil is not timed, and so tests less. The primary may have been found before this part of the history. */
-function hasFailedOver({ soFar, promises }: ReplicaSet, history: History, nemesis: string): boolean {
+/** A failover in a turmoil is not timed, and so tests less. */
+const hasFailedOver = (set: ReplicaSet, history: History, nemesis: string): boolean =>
+  lossesIn(set, history).some(
+    (loss) => loss.nemesis === nemesis && loss.wasReplaced && !isInTurmoil(set.soFar(), loss.from),
+  );
+
+interface LossOfPrimary extends Injected {
+  /** Another member led before the fault ended. */
+  readonly wasReplaced: boolean;
+}
+
+/** The faults of primaries in a part of the history. The primary may have been found before that part. */
+function lossesIn({ soFar, promises }: ReplicaSet, part: History): LossOfPrimary[] {
   const whole = soFar();
   const claims = firstClaimsOf(whole);
-  return faultsOfPrimaries(whole).some(
-    (fault) =>
-      history.faults.some(({ id }) => id === fault.id) &&
-      fault.nemesis === nemesis &&
-      primaryAt(claims, fault.until) !== fault.primary &&
-      !isInTurmoil(whole, fault.from) &&
-      !(promises.rejoins && isLeftOutOfUpgrade(whole, fault.primary, fault.from)),
-  );
+  return faultsOfPrimaries(whole)
+    .filter((fault) => part.faults.some(({ id }) => id === fault.id))
+    .filter(({ primary, from }) => !(promises.rejoins && isLeftOutOfUpgrade(whole, primary, from)))
+    .map((fault) => ({ ...fault, wasReplaced: primaryAt(claims, fault.until) !== fault.primary }));
 }
 
 /** An upgrade may spare the primary, which can rejoin and lead again. Its loss then says little about the new release. */
-function isLeftOutOfUpgrade({ events }: History, node: NodeId, at: Nanos): boolean {
-  const notes = events.filter((event) => event.name === releaseNote && event.at <= at);
-  const isNew = new Map(notes.map(({ data }) => data as ReleaseNote).map((note) => [note.node, note.isNew]));
-  return !isNew.get(node) && isNew.values().some(Boolean);
+function isLeftOutOfUpgrade(history: History, node: NodeId, at: Nanos): boolean {
+  const changes = releaseChangesAt(history, at);
+  return !changes.get(node)?.isNew && changes.values().some(({ isNew }) => isNew);
 }
