@@ -6,6 +6,7 @@ import { HarnessError } from '../../harness/core/util/errors.ts';
 import { relativePath } from '../../harness/core/util/shell.ts';
 import type { Survey } from '../../harness/databases/found.ts';
 import { survey } from '../../harness/databases/survey/survey.ts';
+import { filesToMerge } from '../../harness/worlds/compose/resolve/index.ts';
 import { families } from '../../targets/systems/families.ts';
 import { searchedSystems } from '../../targets/systems/searched.ts';
 import { registryUrl } from '../build-registry.ts';
@@ -92,7 +93,7 @@ async function surveyOf(
     families,
     createWorld: clusters.createWorld,
     writesOf: (family) => ({ ...usual, ...writesFor(family, settings) }),
-    files: 'files' in source ? source.files : [],
+    files: 'files' in source ? filesToMerge(source.files, source.overrideFile) : [],
     folder: resolve(folder),
     signal,
     progress: (text) => log(`  ${text}`),

@@ -16,6 +16,16 @@ test('Redis loses writes in a restart, and the result names the setting but not 
   expect(everything).not.toContain(stacks.redis.password);
 });
 
+test('the advice names the line of an override file that was found beside the Compose file', {
+  tags: 'release',
+}, async () => {
+  const folder = await folderOf('redis');
+  const lines = ['services:', '  cache:', '    command: redis-server --appendonly no'];
+  writeFileSync(join(folder, 'compose.override.yaml'), lines.join('\n'));
+  const { out } = await runStack(folder, ['cache/restart']);
+  expect(out).toContain('`appendonly` is `no` (compose.override.yaml:3)');
+});
+
 test('Redis loses none if that advice is followed', async () => {
   const { code, out } = await runStack(await folderOf('redis'), ['cache/restart', ...safe]);
   expect(code, out).toBe(0);
@@ -69,4 +79,18 @@ test('a database that does not start keeps the others from passing', async () =>
   const { code, err } = await run(['run', ...safe, '--compose', 'more.yaml'], folder);
   expect(code).toBe(64);
   expect(err).toContain('broken exited with code 1');
+});
+
+test('a database whose start script keeps failing under a restart policy keeps the others from passing', async () => {
+  const folder = await folderOf('redis');
+  // Most looks find it running, with only a shell.
+  const broken = {
+    image: 'redis:7',
+    restart: 'unless-stopped',
+    entrypoint: ['bash', '-c', 'read -t 3 <> <(:); echo "Error: no password"; exit 1'],
+  };
+  writeFileSync(join(folder, 'more.yaml'), JSON.stringify({ services: { broken } }));
+  const { code, err } = await run(['run', '--list', ...safe, '--compose', 'more.yaml'], folder);
+  expect(code).toBe(64);
+  expect(err).toContain('broken exited with code 1 (Error: no password)');
 });

@@ -181,8 +181,10 @@ const onlyWaits = (process: ExaminedProcess): boolean =>
 /** The containers that may yet turn out to be a server or a job. */
 function unexplainedIn({ examinations, entered }: Look): Map<NodeId, Examination> {
   const known = nodesOf(entered);
-  const isOpen = ([node, { state, processes }]: [NodeId, Examination]): boolean =>
-    !known.includes(node) && state !== 'exited' && !(processes.length > 0 && processes.every(onlyWaits));
+  const isIdle = ({ state, processes }: Examination): boolean =>
+    state === 'running' && processes.length > 0 && processes.every(onlyWaits);
+  const isOpen = ([node, one]: [NodeId, Examination]): boolean =>
+    !known.includes(node) && one.state !== 'exited' && !isIdle(one);
   return new Map([...examinations].filter(isOpen));
 }
 

@@ -3,7 +3,7 @@ import type { RestartPolicy, SystemContainer } from '../../core/model/stack/cont
 
 /** The delay starts at 100 ms and doubles, as in Docker. It is reset after the container has run for 10 s. */
 const firstDelayMs = 100;
-const stableAfterMs = 10_000;
+export const stableAfterMs = 10_000;
 /** Docker goes up to a minute. That would keep a node down long after a fault has healed, and look like a failure to recover. */
 const longestDelayMs = 1_000;
 

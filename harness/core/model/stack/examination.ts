@@ -2,6 +2,7 @@
 import type { NodeId } from '../types.ts';
 
 export interface Examination {
+  /** A crash loop is `restarting` also while it runs: after a failure, a container must listen or stay up for a while. */
   readonly state: 'running' | 'restarting' | 'exited';
   /** That of its last exit, if it has had one. */
   readonly exitCode: number | undefined;

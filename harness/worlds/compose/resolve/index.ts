@@ -42,7 +42,7 @@ const OVERRIDE_NAMES = ['compose', 'docker-compose'].flatMap((name) => [
  * @throws HarnessError `bad-usage` if the project is invalid, or if it needs Docker Compose and that is not installed
  */
 export function resolveProject(files: readonly string[], options: ResolveOptions = {}): ResolvedProject {
-  const { profiles = [], envFiles = [], overrideFile = true, environment = process.env } = options;
+  const { profiles = [], envFiles = [], overrideFile, environment = process.env } = options;
   const [first] = files;
   const missing = files.find((file) => !isFile(file));
   if (first === undefined || missing !== undefined) {
@@ -51,11 +51,8 @@ export function resolveProject(files: readonly string[], options: ResolveOptions
     throw new HarnessError({ code: 'bad-usage', message, hint: 'Give the path of a file such as compose.yaml.' });
   }
   const folder = dirname(first);
-  const isDefault = files.length === 1 && DEFAULT_NAMES.includes(basename(first));
-  const override =
-    isDefault && overrideFile ? OVERRIDE_NAMES.map((name) => join(folder, name)).find(isFile) : undefined;
   const request = {
-    files: override === undefined ? files : [first, override],
+    files: filesToMerge(files, overrideFile),
     folder,
     profiles,
     envFiles,
@@ -105,4 +102,13 @@ function isFile(path: string): boolean {
   } catch {
     return false;
   }
+}
+
+/** A single file with a default name brings the override file beside it. */
+export function filesToMerge(files: readonly string[], overrideFile = true): readonly string[] {
+  const [first = ''] = files;
+  const isDefault = files.length === 1 && DEFAULT_NAMES.includes(basename(first));
+  if (!isDefault || !overrideFile) return files;
+  const override = OVERRIDE_NAMES.map((name) => join(dirname(first), name)).find(isFile);
+  return override === undefined ? files : [first, override];
 }

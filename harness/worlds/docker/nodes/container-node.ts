@@ -30,6 +30,8 @@ export interface ContainerNode {
   /** The number of starts. A command that was given to one process does not apply to the next. */
   incarnation(): number;
   running(): boolean;
+  /** The milliseconds since its last start. */
+  uptimeMs(): number;
   /** Whether it runs, or its restart policy may yet bring it back. */
   alive(): boolean;
   /** The loopback port on which a container port is published, or undefined while the container is down. */
@@ -121,6 +123,7 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
   let currentSetting = setting;
   let { address } = parts;
   let incarnation = 0;
+  let lastStartAt = 0;
   /** `starting` lasts until the engine confirms the start; the process may exit before that. */
   let state: 'starting' | 'running' | 'restarting' | 'down' = 'down';
   let expected = true;
@@ -162,6 +165,7 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
     const current = await output.attach(container);
     attachment = current;
     incarnation++;
+    lastStartAt = startedAt;
     state = 'starting';
     parts.onState?.(true);
     void current.ended.then(() => {
@@ -205,6 +209,7 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
     limits,
     incarnation: () => incarnation,
     running: () => state === 'running',
+    uptimeMs: () => performance.now() - lastStartAt,
     alive: () => state !== 'down',
     port: (containerPort) => ports.get(containerPort),
     start,

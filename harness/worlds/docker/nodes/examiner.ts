@@ -6,6 +6,7 @@ import { extract } from 'tar-stream';
 import type { Examination, Examiner, TextFile } from '#harness/core/model/stack/examination';
 import type { NodeId } from '#harness/core/model/types';
 import { assert } from '#harness/core/util/errors';
+import { stableAfterMs } from '../../common/restart-policy.ts';
 import type { AgentLink } from '../agent-link.ts';
 import { statusOf } from '../engine/engine.ts';
 import type { ContainerNode } from './container-node.ts';
@@ -41,9 +42,12 @@ async function examine(node: ContainerNode, all: readonly ContainerNode[], agent
   ]);
   const { processes = [], connections = [] } = inside ?? {};
   const whenDown = node.alive() ? 'restarting' : 'exited';
+  const exitCode = await node.exitCode();
+  const mayFailAgain =
+    (exitCode ?? 0) !== 0 && node.uptimeMs() < stableAfterMs && processes.every(({ ports }) => ports.length === 0);
   return {
-    state: node.running() ? 'running' : whenDown,
-    exitCode: await node.exitCode(),
+    state: node.running() && !mayFailAgain ? 'running' : whenDown,
+    exitCode,
     health: State.Health?.Status,
     lastOutput: node.lastOutput(),
     environment: variablesIn(Config.Env),
