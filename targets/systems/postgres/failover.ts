@@ -33,7 +33,11 @@ export const failover = defineNemesis({
     context.record([primary], `${primary} ${by === 'cut' ? 'isolated' : 'killed'}, and a standby promoted`);
     const cut = (): Promise<ActiveFault> =>
       context.inflict(cluster.inject({ kind: 'cut', grudge: separate([[primary], others]) }));
-    const kill = (): Promise<ActiveFault> => context.inflict(cluster.inject({ kind: 'kill', nodes: [primary] }));
+    const kill = async (): Promise<ActiveFault> => {
+      // Only the primary has counted the packets that it could not send, and its counters end with it.
+      await cluster.links?.();
+      return context.inflict(cluster.inject({ kind: 'kill', nodes: [primary] }));
+    };
     const link = await cut();
     if (by === 'kill') await cluster.sleep(milliseconds(numberOption(options, 'lagMs', 1000)));
     const killed = by === 'kill' ? await kill() : undefined;
