@@ -16,13 +16,13 @@ test('Redis loses writes in a restart, and the result names the setting but not 
   expect(everything).not.toContain(stacks.redis.password);
 });
 
-test('the advice names the line of an override file that was found beside the Compose file', {
+test('the advice names the line of an override file beside the Compose file that was given', {
   tags: 'release',
 }, async () => {
   const folder = await folderOf('redis');
   const lines = ['services:', '  cache:', '    command: redis-server --appendonly no'];
   writeFileSync(join(folder, 'compose.override.yaml'), lines.join('\n'));
-  const { out } = await runStack(folder, ['cache/restart']);
+  const { out } = await runStack(folder, ['cache/restart', '--compose', 'compose.yaml']);
   expect(out).toContain('`appendonly` is `no` (compose.override.yaml:3)');
 });
 
