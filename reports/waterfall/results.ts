@@ -45,11 +45,16 @@ function listText(list: readonly Json[], subjects: readonly Json[]): string | un
   const ofFirst = entriesWith([first]);
   if (ofFirst.length > 1 && new Set(ofFirst).size === 1) return `${size}, with ${ofFirst[0]} (${ofFirst.length} times)`;
   const matches = [...new Set(entriesWith(subjects))];
-  const others = subjects.length > 1 ? ` and ${counted(subjects.length - 1, 'other')}` : '';
-  if (matches.length === 0) return `${size}, without ${jsonText(first)}${others}`;
+  if (matches.length === 0) return `${size}, without ${missingText(subjects)}`;
   if (subjects.length > maxMatches)
     return `${size}, with ${formatCount(matches.length)} of these ${formatCount(subjects.length)}`;
   return `${size}, with ${matches.slice(0, maxMatches).join(', then ')}${matches.length > maxMatches ? ', …' : ''}`;
+}
+
+/** Two values may be only the first and the last of many, so they are named and not counted. */
+function missingText(subjects: readonly Json[]): string {
+  const [first, ...others] = subjects.map((subject) => jsonText(subject));
+  return [first, ...(others.length > 1 ? [counted(others.length, 'other')] : others)].join(' and ');
 }
 
 const leavesOf = (value: Json): string[] =>
