@@ -123,7 +123,7 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
   let currentSetting = setting;
   let { address } = parts;
   let incarnation = 0;
-  let lastStartAt = 0;
+  let startedAt = 0;
   /** `starting` lasts until the engine confirms the start; the process may exit before that. */
   let state: 'starting' | 'running' | 'restarting' | 'down' = 'down';
   let expected = true;
@@ -161,11 +161,10 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
     await exitCode;
     clearTimeout(restartTimer);
     await listener.assertions?.starting(id, container.id);
-    const startedAt = performance.now();
+    startedAt = performance.now();
     const current = await output.attach(container);
     attachment = current;
     incarnation++;
-    lastStartAt = startedAt;
     state = 'starting';
     parts.onState?.(true);
     void current.ended.then(() => {
@@ -209,7 +208,7 @@ export function createContainerNode(parts: ContainerNodeParts, first: Docker.Con
     limits,
     incarnation: () => incarnation,
     running: () => state === 'running',
-    uptimeMs: () => performance.now() - lastStartAt,
+    uptimeMs: () => performance.now() - startedAt,
     alive: () => state !== 'down',
     port: (containerPort) => ports.get(containerPort),
     start,
