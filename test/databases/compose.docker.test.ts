@@ -94,3 +94,16 @@ test('a database whose start script keeps failing under a restart policy keeps t
   expect(code).toBe(64);
   expect(err).toContain('broken exited with code 1 (Error: no password)');
 });
+
+test('a database that stays up but never answers makes the passes of the others partial', {
+  tags: 'release',
+}, async () => {
+  const folder = await folderOf('redis');
+  const silent = { image: 'redis:7', command: 'redis-server --port 0 --unixsocket /tmp/redis.sock' };
+  const idle = { image: 'redis:7', entrypoint: 'sleep infinity' };
+  writeFileSync(join(folder, 'more.yaml'), JSON.stringify({ services: { silent, idle } }));
+  const { code, out } = await runStack(folder, ['cache/restart', ...safe, '--compose', 'more.yaml']);
+  expect(code, out).toBe(0);
+  expect(out).toMatch(/PASS \(partial\).*silent was not tested/s);
+  expect(out).not.toContain('idle was not tested');
+});

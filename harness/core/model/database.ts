@@ -31,8 +31,8 @@ export interface Behavior {
   readonly detectsWithin: Nanos;
   /** Whether a client can read the copy of one member. */
   readonly hasCopies: boolean;
-  /** The application's data that is kept less safely than that of the tests, as a clause. It makes each pass partial. */
-  readonly untestedData?: string | undefined;
+  /** The application's data that may be kept less safely than that of the tests, as clauses. They make each pass partial. */
+  readonly untestedData?: readonly string[];
 }
 
 export interface Coordinators extends Pick<Behavior, 'quorum'> {

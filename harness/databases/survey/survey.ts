@@ -13,7 +13,7 @@ import { portsOf } from './looks.ts';
 import { createLocate } from './places.ts';
 import { type OpenStack, openStack, type Stack, type StartOptions } from './stack.ts';
 import { tryOut, whyNoWrite } from './try-out.ts';
-import { createWait, describeExit, jobsIn, type Settled, type WaitOptions } from './wait.ts';
+import { createWait, describeExit, jobsIn, type Settled, silentServersIn, type WaitOptions } from './wait.ts';
 
 export interface SurveyOptions extends WaitOptions, Pick<StartOptions, 'createWorld'> {
   /** The values of `--writes` for a database of this family. */
@@ -60,8 +60,9 @@ async function examine(stack: OpenStack, options: SurveyOptions): Promise<Survey
   const isOther = (node: NodeId): boolean =>
     !jobs.includes(node) && !databases.some(({ mainPorts }) => node in mainPorts);
   const others = [...settled.examinations].filter(([node]) => isOther(node));
+  const silent = silentServersIn(settled, options.families).filter(isOther);
   return {
-    databases: withDistinctNames(databases),
+    databases: withDistinctNames(databases).map((database) => besideSilentServers(database, silent)),
     jobs,
     others: Object.fromEntries(others.map(([node, examination]) => [node, describeOther(node, examination, settled)])),
   };
@@ -104,6 +105,13 @@ function withDistinctNames(databases: readonly FoundDatabase[]): FoundDatabase[]
     const name = isShared ? (database.layout.members[0] as NodeId) : database.name;
     return { ...database, name: name.toLowerCase().replace(/[^a-z\d]+/g, '-') };
   });
+}
+
+/** Otherwise a green job would seem to cover each database of the stack. */
+function besideSilentServers(database: FoundDatabase, silent: readonly NodeId[]): FoundDatabase {
+  const { layout } = database;
+  const clauses = silent.map((node) => `${node} was not tested, because no server answers in it`);
+  return { ...database, layout: { ...layout, untestedData: [...(layout.untestedData ?? []), ...clauses] } };
 }
 
 function describeOther(node: NodeId, examination: Examination, { closed, entered, sealed }: Settled): string {

@@ -142,6 +142,10 @@ function refuseSealedPorts(
   }
 }
 
+/** The containers whose image declares the port of a database and that are busy, but in which no server answers. */
+export const silentServersIn = (look: Look, families: readonly Family[]): NodeId[] =>
+  [...unexplainedIn(look)].filter(([, one]) => declaresKnownPort(one, families)).map(([node]) => node);
+
 const hasFailed = ({ state, exitCode }: Examination): boolean => state !== 'running' && exitCode !== 0;
 
 const declaresKnownPort = ({ declaredPorts }: Examination, families: readonly Family[]): boolean =>

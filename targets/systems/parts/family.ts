@@ -15,14 +15,14 @@ export const namesOf = (servers: readonly Described<unknown>[]): string =>
 const maxTablesShown = 3;
 
 /**
- * A `Behavior.untestedData`. Undefined if there are no such tables.
+ * A `Behavior.untestedData`. Empty if there are no such tables.
  *
  * @param kind such as `unlogged tables, which a crash empties`
  */
-export function untestedTables(kind: string, names: readonly string[]): string | undefined {
-  if (names.length === 0) return undefined;
+export function untestedTables(kind: string, names: readonly string[]): string[] {
+  if (names.length === 0) return [];
   const more = names.length > maxTablesShown ? ` and ${names.length - maxTablesShown} more` : '';
-  return `${kind}, were not tested (${names.slice(0, maxTablesShown).join(', ')}${more})`;
+  return [`${kind}, were not tested (${names.slice(0, maxTablesShown).join(', ')}${more})`];
 }
 
 /** Undefined if there is exactly one. */

@@ -22,7 +22,7 @@ const retryPause = milliseconds(500);
 
 /** Waits until the cluster is as it was when it was examined, and sees each operation succeed. */
 export async function begin(controls: StepControls, database: Database, clients: Clients): Promise<void> {
-  if (database.untestedData !== undefined) controls.note(caveatNote, database.untestedData);
+  for (const clause of database.untestedData ?? []) controls.note(caveatNote, clause);
   await awaitFormed(controls, clients);
   const insist = insistingFor(controls, database);
   for (const member of database.members) await clients.askRole(member);
