@@ -20,7 +20,8 @@ test.each([
   ['power-loss', { 'power-loss': 'held' }],
   ['duplicates', { duplicates: 'held' }],
 ])('the durable example passes the test of %s', async (row, outcomes) => {
-  expect(await run(`kafka/config-${row}`)).toMatchObject({ code: 0, outcomes });
+  const result = await run(`kafka/config-${row}`);
+  expect(result, JSON.stringify(result.report.guarantees)).toMatchObject({ code: 0, outcomes });
 });
 
 test('a lone in-sync replica and an unclean election lose records', async () => {

@@ -74,7 +74,8 @@ export function guaranteesOf(
     recovery: {
       // Clients of a leader that is only cut off keep sending to it, so they would not show the failover.
       about: "the partition's leader is killed",
-      scenario: appending(writesUnder([kill], seconds(11 + fencing)), { replicas }),
+      // New producers may get no ID until long after the failover, so the load goes on until the cluster has recovered.
+      scenario: appending({ ...writesUnder([kill], seconds(11 + fencing)), recoverWithin: seconds(90) }, { replicas }),
       advice: asText([adviceOnTimeout('broker.session.timeout.ms', sessionMs)]),
       settings: ['broker.session.timeout.ms'],
     },
