@@ -287,7 +287,7 @@ const containers = inGroup('Containers', {
     'notConfiguration',
     'needsImages',
   ]),
-  offline: toggle('--offline', 'Never pull images or fetch remote Compose files'),
+  offline: toggle('--offline', 'Never fetch images, remote Compose files or packages'),
   allowAddress: optional({
     flags: '--allow-address <address>',
     about:
