@@ -92,7 +92,7 @@ test('a database whose start script keeps failing under a restart policy keeps t
   writeFileSync(join(folder, 'more.yaml'), JSON.stringify({ services: { broken } }));
   const { code, err } = await run(['run', '--list', ...safe, '--compose', 'more.yaml'], folder);
   expect(code).toBe(64);
-  expect(err).toContain('broken exited with code 1 (Error: no password)');
+  expect(err).toContain('broken exited with code 1 (Error: no password) and keeps restarting');
 });
 
 test('a database that stays up but never answers makes the passes of the others partial', {

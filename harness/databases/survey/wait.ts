@@ -164,8 +164,10 @@ function refuseFailedServers({ examinations }: Look, families: readonly Family[]
   });
 }
 
-export const describeExit = ({ exitCode, lastOutput }: Examination): string =>
-  `exited with code ${exitCode}${lastOutput === '' ? '' : ` (${lastOutput})`}`;
+export function describeExit({ state, exitCode, lastOutput }: Examination): string {
+  const exit = `exited with code ${exitCode}${lastOutput === '' ? '' : ` (${lastOutput})`}`;
+  return state === 'restarting' ? `${exit} and keeps restarting` : exit;
+}
 
 const notFormed = (gap: string): HarnessError =>
   new HarnessError({
