@@ -19,7 +19,7 @@ import { type AimedReadOptions, hasAimedReads, usesKey, withAimedReads } from '.
 import { type BoundaryDraw, boundariesOf, boundaryShareOf } from './lib/boundaries.ts';
 import { type ConsistencyOptions, consistencyCheckers, hasCas } from './lib/consistency.ts';
 import { drawKey, finalReadsOfUsedKeys, isHot, type KeyPlan, keyed, keyName, keysOf, skewOf } from './lib/keys.ts';
-import { followWrites, type LastWrite, noWrite } from './lib/last-write.ts';
+import { followWrites, keepsWrites, type LastWrite, noWriteIn } from './lib/last-write.ts';
 import { type DistributionOptions, type FinalReadOptions, numberOption } from './lib/options.ts';
 
 export interface RegisterOptions extends AimedReadOptions, ConsistencyOptions, DistributionOptions, FinalReadOptions {
@@ -82,7 +82,7 @@ interface Mix {
   readonly mayRepeat: boolean;
   /** Operations count toward a key's retirement when they complete, instead of when they are sent. */
   readonly countsCompletions: boolean;
-  readonly checksLosses: boolean;
+  readonly keepsWrites: boolean;
 }
 
 export interface RegisterDefaults {
@@ -109,10 +109,10 @@ function registerOperations(plan: WorkloadPlan, defaults: RegisterDefaults): Gen
     startsAtZero: boundaryShare > 0,
     mayRepeat: hasCas(plan.options),
     countsCompletions: hasAimedReads(plan.options),
-    checksLosses: plan.checksLosses === true,
+    keepsWrites: keepsWrites(plan),
   };
   const live = Array.from({ length: keys.live }, (_, index) => freshKey(index));
-  return withAimedReads(plan.options, operations(mix, live, keys.live, noWrite));
+  return withAimedReads(plan.options, operations(mix, live, keys.live, noWriteIn(plan)));
 }
 
 const freshKey = (index: number): LiveKey => ({
@@ -159,7 +159,7 @@ function operations(mix: Mix, live: readonly LiveKey[], created: number, lastWri
     },
     update(event) {
       const updated = withCompletion(mix, live, event);
-      if (!mix.checksLosses) return updated === live ? this : operations(mix, updated, created, lastWrite);
+      if (!mix.keepsWrites) return updated === live ? this : operations(mix, updated, created, lastWrite);
       const { action, key } = event.invocation;
       const { last, retired } = followWrites(lastWrite, event, action === 'read' ? undefined : key);
       const place = updated.findIndex(({ name }) => name === retired);

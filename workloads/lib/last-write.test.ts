@@ -30,6 +30,18 @@ describe.each([register, txnRwRegister])('$name', (workload) => {
     expect(seeds.filter((seed) => isOverwritten(false, seed))).toEqual(seeds);
   });
 
+  test('never overwrites the first key that it has written, in a search', () => {
+    const isRewritten = (keepsFirstWrite: boolean, seed: number) => {
+      const plan = planOf({ aimedReads: true }, { keepsFirstWrite, duration: 60e9 });
+      const [first, ...later] = drive(workload.generator(plan), { seed, count: 50, answer: () => served })
+        .map(({ invocation }) => writesOf(invocation as Operation).map(({ key }) => key))
+        .filter((keys) => keys.length > 0);
+      return later.flat().includes(first?.at(-1) ?? '');
+    };
+    expect(seeds.filter((seed) => isRewritten(true, seed))).toEqual([]);
+    expect(seeds.filter((seed) => isRewritten(false, seed))).toEqual(seeds);
+  });
+
   test('still writes keys repeatedly while one node of several is down', () => {
     const keys = writtenKeys(true, (index) => index % 3 === 2).flat();
     expect(new Set(keys).size).toBeLessThan(keys.length / 4);

@@ -5,7 +5,7 @@ import type { Skew } from '../../harness/core/generators/skew.ts';
 import type { Workload, WorkloadPlan } from '../../harness/core/model/target.ts';
 import type { Invocation, Json, JsonObject } from '../../harness/core/model/types.ts';
 import { drawKey, finalReadsOfUsedKeys, isHot, type KeyPlan, keyName, longestStretch, skewOf } from './keys.ts';
-import { followWrites, type LastWrite, noWrite } from './last-write.ts';
+import { followWrites, keepsWrites, type LastWrite, noWriteIn } from './last-write.ts';
 import { type DistributionOptions, type FinalReadOptions, numberOption, stringOption } from './options.ts';
 import { type ReadOnlyClientOptions, withReadOnlyClients } from './read-only-clients.ts';
 
@@ -91,9 +91,9 @@ interface LiveKey {
 /** An endless, unpaced stream of transactions. */
 function transactions(verb: Verb, plan: WorkloadPlan): Generator {
   const keys = keysFor(plan);
-  const coversLosses = verb === 'w' && plan.checksLosses === true;
+  const coversLosses = verb === 'w' && keepsWrites(plan);
   const live = Array.from({ length: keys.live }, (_, index): LiveKey => ({ name: keyName(index), value: 0 }));
-  return following({ verb, shape: shapeOf(plan.options), keys, coversLosses }, live, keys.live, noWrite);
+  return following({ verb, shape: shapeOf(plan.options), keys, coversLosses }, live, keys.live, noWriteIn(plan));
 }
 
 interface Plan {

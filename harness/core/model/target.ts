@@ -388,6 +388,8 @@ export interface WorkloadPlan {
   readonly needsUniqueValues?: boolean;
   /** A checker looks for lost writes in the final reads, so a workload should not overwrite all that a crash may have lost. */
   readonly checksLosses?: boolean;
+  /** Faults come after only a few operations, as in a search, so a workload should never overwrite the first key that it has written. */
+  readonly keepsFirstWrite?: boolean;
   /** Returns the history so far, for final reads that continue until they have seen every write. */
   readonly soFar?: () => History;
 }

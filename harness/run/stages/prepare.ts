@@ -76,6 +76,7 @@ export async function prepare(config: RunConfig, secrets: Secrets | undefined): 
     options: scenario.workloadOptions ?? {},
     needsUniqueValues: !(config.boundaries ?? allowsBoundaries(config)),
     checksLosses: checksLosses(config),
+    keepsFirstWrite: scenario.steps?.pacesWorkload === true,
   };
   const clientNodes = plan.nodes.filter((node) => target.clientRole === undefined || roles[node] === target.clientRole);
   if (script === undefined) refuseMissingActions(target.name, client, workload, plan);

@@ -17,6 +17,15 @@ describe.skipIf(!canBuild)('a broken server', () => {
     expect(expectedCodes(one), `${out}${err}`).toContain(code);
   });
 
+  test.concurrent.for(['leave', 'toleratesWipedMinority'])(
+    'the first trial of a workload finds that %s loses all data, although new writes follow',
+    async (name, { expect }) => {
+      const one = brokenCases().find((other) => titleOf(other) === `workload: ${name} is broken (always)`);
+      const { code, out } = await project.search(one as Case, '1ms');
+      expect(code, out).toBe(1);
+    },
+  );
+
   test.concurrent.for([1, 2, 3])(
     'the loss of a primary that the upgrade has spared is no witness for the new release, on seed %i',
     async (seed, { expect }) => {
