@@ -38,7 +38,7 @@ export function partsInEffect(files: readonly string[], names: readonly string[]
   return parts;
 }
 
-/** Returns nodes of the document. A node with an anchor stays, because an alias may use it. */
+/** A node with an anchor counts as used, because an alias may repeat it in another service. */
 function unusedIn(document: Document, names: readonly string[], later: readonly Services[]): unknown[] {
   const all = document.get('services');
   return (isMap(all) ? all.items : []).flatMap(({ key, value }) => {
