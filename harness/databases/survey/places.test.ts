@@ -18,7 +18,7 @@ const compose = `services:
       KAFKA_MIN_INSYNC_REPLICAS: 1
 `;
 writeFileSync(join(folder, 'compose.yaml'), compose);
-writeFileSync(join(folder, 'db.conf'), 'fsync = on\r\nfsync = off\r\n');
+writeFileSync(join(folder, 'db.conf'), 'fsync = on\r\nfsync = off\r\njournal no\r\njournal no\r\n');
 const db = { origin: { service: 'db' }, mounts: [{ from: join(folder, 'db.conf'), to: '/db.conf' }] };
 const locate = createLocate([join(folder, 'compose.yaml')], [db as unknown as SystemContainer], folder);
 
@@ -26,6 +26,7 @@ test.each([
   ['appendfsync', 'everysec', { file: 'compose.yaml', line: 6 }],
   ['min.insync.replicas', '1', { file: 'compose.yaml', line: 8 }],
   ['fsync', 'off', { file: 'db.conf', line: 2 }],
+  ['journal', 'no', { file: 'db.conf', line: 4 }],
   ['appendonly', 'no', undefined],
 ])('the line of %s', (name, value, place) => {
   expect(locate({ name, value })).toEqual(place);

@@ -28,7 +28,8 @@ export function createLocate(
   const others = [...parts.flatMap(({ envFiles }) => envFiles), ...mounted.map(hostPath).flatMap(smallFilesAt)];
   const lines = [
     ...parts.flatMap(({ file, text }) => linesOf(file, text)),
-    ...[...new Set(others)].flatMap((file) => linesOf(file, readFileSync(file, 'utf8'))),
+    // If a file of settings has one twice, the later line wins.
+    ...[...new Set(others)].flatMap((file) => linesOf(file, readFileSync(file, 'utf8')).toReversed()),
   ];
   return ({ name, value, spellings = [] }) => {
     const names = [name, ...spellings].map((one) => RegExp.escape(plain(one)));
