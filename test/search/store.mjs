@@ -60,6 +60,7 @@ const actions = {
     downUntil = Date.now() + ms;
   },
   'loses all': () => writeDurably(file, ''),
+  'hides its first key until a restart': () => values.delete(values.keys().next().value),
   'syncs late': () => {
     syncsLate = true;
   },

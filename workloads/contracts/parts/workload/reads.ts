@@ -26,6 +26,7 @@ export type Reading = Pick<Replicas, 'readers' | 'readNewest' | 'audit'>;
 export function readingOf(controls: StepControls, workload: Workload): Reading {
   const { clientNodes, send, soFar } = controls;
   const first = soFar().operations.find((operation) => isPlainRead(workload, operation) && isOk(operation));
+  const isWrite = (operation: Operation): boolean => isOk(operation) && !onlyReads(workload, operation);
 
   /** The reads that show what the operation has touched. Without `keys`, only the workload's own reads are repeated. */
   function readsAfter(operation: Operation): Invocation[] {
@@ -56,12 +57,14 @@ export function readingOf(controls: StepControls, workload: Workload): Reading {
   return {
     readers: first === undefined ? [] : clientNodes,
     readNewest(node) {
-      const write = soFar().operations.findLast((operation) => isOk(operation) && !onlyReads(workload, operation));
+      const write = soFar().operations.findLast(isWrite);
       const [read] = [write, first].flatMap((operation) => (operation === undefined ? [] : readsAfter(operation)));
       return send({ ...(read as Invocation), node });
     },
     async audit(nodes, since) {
-      const all = operationsToAudit(controls, since).flatMap(readsAfter);
+      // The first key has the oldest data, but too few operations to be in the sample.
+      const firstWrite = soFar().operations.find(isWrite) ?? [];
+      const all = operationsToAudit(controls, since).concat(firstWrite).flatMap(readsAfter);
       const reads = groupsOf(all, ({ key, input }) => JSON.stringify([key, input])).map(([read]) => read);
       const haveServed = await Promise.all(nodes.map((node) => servesAll(node, reads)));
       return nodes.filter((_, position) => !haveServed[position]);

@@ -72,7 +72,7 @@ export async function searchWorkload(plain: StepControls, given: Given): Promise
     hooks: chores.map((action) => () => controls.hook({ action, input: null, node: random.pick(clientNodes) })),
     actionOfHook: hookAction,
     aims: isReplicated && failsOver(controls, given) ? [failover] : [],
-    verify: verifying(controls, given, access),
+    verify: verifying(controls, given, access, isReplicated),
     isExhausted: workload.isExhausted,
     crashes: {
       targets: () => ['all', ...cluster.nodes],
@@ -84,17 +84,33 @@ export async function searchWorkload(plain: StepControls, given: Given): Promise
   });
 }
 
-/** Ends the run in the round that has lost a value, so that the report shows this round. The final reads then prove the loss. */
+/** What follows each round. The search itself audits replicas. */
 function verifying(
   controls: StepControls,
-  { scenario, recoverWithin }: Given,
+  given: Given,
+  access: Requests & Reading,
+  isReplicated: boolean,
+): () => Promise<void> {
+  if (addsValues(given.scenario.workload)) return awaitingValues(controls, given, access);
+  let auditedAt: Nanos = 0;
+  return async () => {
+    await access.awaitSuccess();
+    if (isReplicated) return;
+    await access.audit(access.readers, auditedAt);
+    auditedAt = controls.now();
+  };
+}
+
+/** Ends the run in the round that has lost a value, so that the report shows this round. The final reads then prove the loss. */
+function awaitingValues(
+  controls: StepControls,
+  { recoverWithin }: Given,
   { awaitSuccess, audit, readers }: Requests & Reading,
 ): () => Promise<void> {
   const { soFar, now, giveUp } = controls;
   const roundEnds: Nanos[] = [];
   return async () => {
     await awaitSuccess();
-    if (!addsValues(scenario.workload)) return;
     const since = roundEnds.at(-2) ?? 0;
     const before = soFar().operations.length;
     await audit(readers, since);
