@@ -1,6 +1,6 @@
 /**
- * A stand-in for `node:<version>-bookworm-slim`. Like the original, it has Debian's required packages, apt and Node.js. Its apt
- * installs from a folder in the image, because the sandbox has no network.
+ * A stand-in for `node:<version>-bookworm-slim`. Like the original, it has Debian's required packages, apt, and Node.js with
+ * its libraries. Its apt installs from a folder in the image, because the sandbox has no network.
  */
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,7 +17,7 @@ export async function buildNodeLayer(folder: string, node: string, installable: 
     dpkg-scanpackages . > Packages`;
   await execa('flock', [
     ...['--shared', folder, 'unshare', '--mount', 'sh', '-c', `${dropCopiedMounts}; exec "$@"`, 'sh'],
-    ...['mmdebstrap', '--variant=minbase'],
+    ...['mmdebstrap', '--variant=minbase', '--include=libatomic1'],
     // Otherwise, the package `usrmerge` brings all of Perl, which the original lacks.
     '--hook-dir=/usr/share/mmdebstrap/hooks/merged-usr',
     ...['doc', 'locale'].map((name) => `--dpkgopt=path-exclude=/usr/share/${name}/*`),
